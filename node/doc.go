@@ -15,6 +15,7 @@
 //
 //   - ownership has the rules that give an account exactly one owner, without I/O. DESIGN.md explains them.
 //   - account has the commands, states, settings and event types of an account.
+//   - address names a chat by all of its addresses.
 //   - codes lists the API's error codes.
 //   - sendrules declares which rules, such as opt-outs and the pace, apply to each kind of request.
 //   - payload converts WhatsApp's messages to the JSON of events.

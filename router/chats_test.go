@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
@@ -106,6 +107,10 @@ func (f *fakeEvents) Acks(context.Context, ownership.Cliente, []string) (map[str
 	return f.sent, nil
 }
 
+func (*fakeEvents) KnownPairs(context.Context, ownership.Cliente, []string) (address.Pairs, error) {
+	return address.Pairs{knownLID: knownPhone, knownPhone: knownLID}, nil
+}
+
 func (f *fakeEvents) People(_ context.Context, _ ownership.Cliente, phones, lids []string) (list []account.Person, err error) {
 	for _, phone := range phones {
 		list = append(list, account.Person{Phone: phone})
@@ -141,7 +146,7 @@ func TestChats(t *testing.T) {
 	set, all, some := withKeys(t) // some is for account 52
 	r := start(t, w, func(c *Config) {
 		c.Keys = set
-		c.Chat = func(text string) ([]string, error) {
+		c.Chat = func(text string) (address.Chat, error) {
 			if strings.HasPrefix(text, "Ana") {
 				return nil, account.ErrInvalidRecipient
 			}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/lib/phonenumber"
 )
 
@@ -47,7 +48,7 @@ func startEffects(t *testing.T) *effectsNode {
 	w.session = s
 	w.move(51, account.OwnerLocation{Mine: true})
 
-	chat := func(text string) ([]string, error) {
+	chat := func(text string) (address.Chat, error) {
 		number, _ := phonenumber.Parse(text)
 		return parseChat(cmp.Or(number, text))
 	}

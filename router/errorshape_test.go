@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 )
@@ -35,7 +36,7 @@ func TestErrorsHaveOneShape(t *testing.T) {
 	set, key := keysFor(t, []ownership.Cliente{52, 53})
 	parse := func(c *Config) {
 		c.Person = func(string) (string, error) { return "", account.ErrInvalidRecipient }
-		c.Chat = func(string) ([]string, error) { return nil, account.ErrInvalidRecipient }
+		c.Chat = func(string) (address.Chat, error) { return nil, account.ErrInvalidRecipient }
 	}
 	owner := startOwner(t, parse)
 	owner.fixture.events.own(t)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/batches"
 	"session-manager/node/ownership"
 )
@@ -23,7 +24,7 @@ type fakeOutbox struct {
 	requests []account.OutboxRequest // one for each item that Accept added
 	files    []string                // the content of their uploaded files
 	optOuts  []account.OptOut
-	readErr  error // returned by BothAddresses
+	readErr  error // returned by Addresses
 	writeErr error // returned by Accept, Cancel and CancelAll
 	woken    []ownership.Cliente
 }
@@ -170,7 +171,7 @@ func (o *fakeOutbox) Wake(_ context.Context, c ownership.Cliente) error {
 	return nil
 }
 
-func (o *fakeOutbox) BothAddresses(_ context.Context, _ ownership.Cliente, jids []string) ([]string, error) {
+func (o *fakeOutbox) Addresses(_ context.Context, _ ownership.Cliente, jids address.Chat) (address.Chat, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if slices.Contains(jids, knownLID) || slices.Contains(jids, knownPhone) {
@@ -190,14 +191,14 @@ func (o *fakeOutbox) OptOuts(_ context.Context, _ ownership.Cliente, cursor stri
 }
 
 // LastLiveMessage reports that only knownPhone has just written.
-func (*fakeOutbox) LastLiveMessage(_ context.Context, _ ownership.Cliente, jids []string) (m account.LiveMessage, _ error) {
+func (*fakeOutbox) LastLiveMessage(_ context.Context, _ ownership.Cliente, jids address.Chat) (m account.LiveMessage, _ error) {
 	if slices.Contains(jids, knownPhone) {
 		m.WrittenAt = time.Now()
 	}
 	return m, nil
 }
 
-func (o *fakeOutbox) Entries(_ context.Context, _ ownership.Cliente, addresses [][]string) ([]account.OptOut, error) {
+func (o *fakeOutbox) Entries(_ context.Context, _ ownership.Cliente, addresses []address.Chat) ([]account.OptOut, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	entries := make([]account.OptOut, len(addresses))
@@ -211,8 +212,8 @@ func (o *fakeOutbox) Entries(_ context.Context, _ ownership.Cliente, addresses [
 	return entries, nil
 }
 
-// parseChat mimics session.ParseChat.
-func parseChat(text string) ([]string, error) {
+// parseChat mimics address.Parse.
+func parseChat(text string) (address.Chat, error) {
 	if text = strings.TrimSuffix(text, "@s.whatsapp.net"); strings.Contains(text, "@") {
 		return []string{text}, nil
 	}
@@ -224,4 +225,8 @@ func parseChat(text string) ([]string, error) {
 		jids = append(jids, "54"+national+"@s.whatsapp.net")
 	}
 	return jids, nil
+}
+
+func (*fakeOutbox) MayBeHidden(context.Context, ownership.Cliente, []address.Chat) (bool, error) {
+	return false, nil
 }

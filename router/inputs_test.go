@@ -24,6 +24,9 @@ func TestDefaultCountryCompletesNumbers(t *testing.T) {
 		request, body string
 	}{
 		{200, "POST /send", `{"to":"11 5555-0101","message":"a","default_country":"ar"}`},
+		{200, "POST /send", `{"to":"1155550101","message":"a","default_country":54}`},
+		{200, "POST /send", `{"to":"1155550101","message":"a","defaultCountry":"ARG"}`},
+		{200, "POST /send?DEFAULT_COUNTRY=+54", `{"to":"1155550101","message":"a"}`},
 		{200, "POST /send?default_country=AR", `{"to":1155550101,"type":"location","latitude":1,"longitude":2}`},
 		{202, "POST /outbox", `{"to":"1155550101.0","type":"location","latitude":1,"longitude":2,"default_country":"AR"}`},
 		{200, "PUT /opt-outs/11%205555-0101?default_country=AR", ""},
@@ -39,6 +42,7 @@ func TestDefaultCountryCompletesNumbers(t *testing.T) {
 	n.want(400, "ambiguous", "POST /outbox?default_country=BR", `{"to":"51987654321","message":"a"}`)
 	n.want(400, "ambiguous", "PUT /opt-outs/51987654321?default_country=BR", "")
 	n.want(400, "default_country", "POST /send", `{"to":"1155550101","message":"a","default_country":"Argentina"}`)
+	n.want(400, "default_country", "POST /send", `{"to":"5512345678","message":"a","default_country":"Mexico"}`)
 	n.wantEffect("")
 
 	own := n.want(200, "", "POST /send", `{"to":"5491155550101","message":"a","default_country":"Argentina"}`)

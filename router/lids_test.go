@@ -8,13 +8,14 @@ import (
 	"testing"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
 // pairs are the LIDs and phone numbers that account 51 knows.
 var pairs = []account.PersonID{{LID: "1001@lid", Phone: "5491155550001"}, {LID: "1002@lid", Phone: "5491155550002"}}
 
-func (*fakeStore) Pair(_ context.Context, c ownership.Cliente, names []string) (p account.PersonID, ok bool, err error) {
+func (*fakeStore) Pair(_ context.Context, c ownership.Cliente, names address.Chat) (p account.PersonID, ok bool, err error) {
 	i := slices.IndexFunc(pairs, func(p account.PersonID) bool {
 		return c == 51 && (slices.Contains(names, p.LID) || slices.Contains(names, p.Phone+"@s.whatsapp.net"))
 	})
@@ -37,7 +38,7 @@ func TestLIDs(t *testing.T) {
 	t.Parallel()
 	w := newFixture()
 	r := start(t, w, func(c *Config) {
-		c.Chat = func(text string) ([]string, error) { // mimics package session
+		c.Chat = func(text string) (address.Chat, error) { // mimics package session
 			names := map[string][]string{
 				"1001@lid": {"1001@lid"}, "1001@LID": {"1001@lid"}, "5491155550001@c.us": {"5491155550001@s.whatsapp.net"},
 				"+54 9 11 5555 0002": {"5491155550002@s.whatsapp.net"},

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/router/keys"
@@ -203,7 +204,7 @@ func TestMCPTellsTheModelHowToRepeatAnUnknownSend(t *testing.T) {
 
 func TestPanicInAnMCPToolFailsOnlyItsCall(t *testing.T) {
 	t.Parallel()
-	n := startOwner(t, func(c *Config) { c.Chat = func(string) ([]string, error) { panic("a bug") } })
+	n := startOwner(t, func(c *Config) { c.Chat = func(string) (address.Chat, error) { panic("a bug") } })
 	wantTool(t, n, "read_chat", `{"chat":"1"}`, "error INTERNAL_ERROR", cliente)
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/cloudapi"
 	"session-manager/node/ownership"
 )
@@ -55,7 +56,7 @@ func (f *fakeFiles) Drop(ctx context.Context, id cloudapi.MediaID) error {
 
 func (f *fakeFiles) serve(c *Config) {
 	c.Files = f
-	c.Chat = func(text string) ([]string, error) {
+	c.Chat = func(text string) (address.Chat, error) {
 		if text == "x" {
 			return nil, account.ErrInvalidRecipient
 		}

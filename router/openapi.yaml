@@ -1079,7 +1079,9 @@ paths:
         - {$ref: "#/components/parameters/CountryQuery"}
       responses:
         "200":
-          description: The items are canceled.
+          description: >-
+            The items are canceled.
+            `X-Session-Error` contains `NUMBER_NOT_RESOLVED` if a chat in which the number is hidden may have been missed.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content:
             application/json:
@@ -6597,8 +6599,8 @@ components:
     DefaultCountry:
       type: string
       description: >-
-        The two-letter code of the country in which to read the recipient's number, such as `AR`. A number that starts with `+` or `00`
-        is read as it is. Digits that are valid both with and without a country code get 400.
+        The country in which to read the recipient's number, such as `AR`, `ARG` or `+54`. A number that starts with `+` or `00` is read as
+        it is. Digits that may be a national number or a foreign mobile get 400, unless they are punctuated as a national number.
     ByPerson:
       type: [boolean, "null"]
       description: >-
@@ -7469,7 +7471,7 @@ components:
         metadata: {anyOf: [{$ref: "#/components/schemas/WebhookMetadataInput"}, {type: "null"}]}
         ignore:
           type: [array, "null"]
-          description: Chats to skip, by JID or suffix. `@g.us` skips all groups.
+          description: Chats to skip, by number, JID or suffix. `@g.us` skips all groups.
           maxItems: 50
           items: {type: string, minLength: 1}
         signature:
@@ -7995,6 +7997,7 @@ components:
         lid: {type: [string, "null"], description: "The person's LID, or `null` if it is unknown."}
         source: {$ref: "#/components/schemas/OptOutSource"}
         created_at: {type: string, format: date-time, description: When the person was added to the list.}
+        warning: {type: string, description: "Present in the response to `PUT` if the number isn't valid, and so may protect nobody."}
     ImportOptOutsRequest:
       type: object
       additionalProperties: false
@@ -8007,12 +8010,15 @@ components:
       required: [results]
       properties:
         results: {type: array, items: {$ref: "#/components/schemas/OptOutImportResult"}}
+        warning: {type: string, description: Present if a chat with a hidden number may be with one of these people. It isn't protected.}
     OptOutImportResult:
       type: object
       required: [input, result]
       properties:
         input: {type: string, description: The number as you passed it.}
         result: {type: string, enum: [added, already_listed, invalid]}
+        phone: {type: [string, "null"], description: "The number as stored, or `null` if it is invalid or hidden."}
+        warning: {type: string, description: "Present if the number is listed, but isn't valid in its country, and so may protect nobody."}
         error: {$ref: "#/components/schemas/OutboxError", description: Why the number is invalid.}
     OptOutList:
       type: object
@@ -9008,7 +9014,7 @@ components:
         metadata: {anyOf: [{$ref: "#/components/schemas/WebhookMetadataInput"}, {type: "null"}]}
         ignore:
           type: [array, "null"]
-          description: Chats to skip, by JID or suffix. `@g.us` skips all groups.
+          description: Chats to skip, by number, JID or suffix. `@g.us` skips all groups.
           maxItems: 50
           items: {type: string, minLength: 1}
         signature:
@@ -9064,7 +9070,7 @@ components:
         events: {type: array, items: {type: string}}
         headers: {type: object, additionalProperties: {type: string}}
         metadata: {type: object, additionalProperties: {type: string}}
-        ignore: {type: array, description: "Chats to skip, by JID or suffix. `@g.us` skips all groups.", items: {type: string}}
+        ignore: {type: array, description: "Chats to skip, by number, JID or suffix. `@g.us` skips all groups.", items: {type: string}}
         signature:
           type: string
           description: "`standard` follows Standard Webhooks, `github` adds `X-Hub-Signature-256`, and `none` turns signing off."

@@ -30,6 +30,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/common/expfmt"
 
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/lib/fair"
 	"session-manager/node/lib/lograte"
@@ -85,7 +86,7 @@ type Config struct {
 	Person func(text string) (jid string, err error)
 	// Chat returns the JIDs that a phone number or JID from a path may refer to, most likely first, or
 	// account.ErrInvalidRecipient.
-	Chat      func(text string) (jids []string, err error)
+	Chat      func(text string) (address.Chat, error)
 	Log       *slog.Logger
 	AccessLog bool                 // log every request
 	Registry  *prometheus.Registry // receives the router's metrics, and is served at /metrics

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/events/search"
 	"session-manager/node/ownership"
 )
@@ -23,7 +24,7 @@ func (echoSearcher) Search(_ context.Context, _ ownership.Cliente, q search.Quer
 func TestSearchParameters(t *testing.T) {
 	t.Parallel()
 	r := start(t, newFixture(), func(c *Config) {
-		c.Chat = func(text string) ([]string, error) {
+		c.Chat = func(text string) (address.Chat, error) {
 			if text == "Ana" || text == "" {
 				return nil, account.ErrInvalidRecipient
 			}

@@ -7,7 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
+
+	"session-manager/node/address"
 )
 
 // rememberedEvents is the least number of recent events whose duplicates are dropped.
@@ -117,7 +118,7 @@ func summarize(event string, payload json.RawMessage) string {
 		}
 		return "from " + sender + ": " + content
 	case "message.sent":
-		return "to " + strings.TrimSuffix(p.Chat, "@s.whatsapp.net") + ": " + content
+		return "to " + address.Short(p.Chat) + ": " + content
 	case "message.ack":
 		return p.ID + " " + p.AckName
 	case "session.status":

@@ -2,7 +2,6 @@ package account
 
 import (
 	"encoding/json"
-	"strings"
 	"time"
 
 	"session-manager/node/codes"
@@ -22,9 +21,6 @@ var (
 	ErrReactionNotAllowed = codes.RecipientRefused.NewWithMessage("the channel does not allow this reaction",
 		"The channel does not allow this reaction; see reactions in GET /channels/{id}")
 )
-
-// IsChannel reports whether a recipient is written as the JID of a channel. It doesn't validate the JID.
-func IsChannel(recipient string) bool { return strings.HasSuffix(recipient, "@newsletter") }
 
 // Channel is a WhatsApp channel as the account sees it.
 type Channel struct {

@@ -1,6 +1,10 @@
 package account
 
-import "time"
+import (
+	"time"
+
+	"session-manager/node/address"
+)
 
 // Command is an operation that a session runs for a caller. It is a pointer to a command struct, whose result fields
 // Session.Do sets.
@@ -32,11 +36,16 @@ type (
 		Entry      OptOut
 		Unresolved bool // result: the number needed a lookup, which wasn't possible
 	}
-	// ImportOptOuts puts many people on the opt-out list, without asking WhatsApp for their addresses. Each of People has the JIDs of one
-	// person, the likeliest first.
+	// ImportOptOuts puts people on the opt-out list. It looks a number up only if it is the only one, because many lookups risk a ban.
 	ImportOptOuts struct {
-		People [][]string
-		Added  []bool // result: for each person, whether they weren't listed yet
+		People     []address.Chat
+		Entries    []ImportedOptOut // result: one for each person
+		Unresolved bool             // result: a chat with a hidden number may be with one of the people
+	}
+	// IdentifyPerson looks a number up if one of the account's chats may hide it, so that the store knows the person's LID afterwards.
+	IdentifyPerson struct {
+		Who        string
+		Unresolved bool // result: see AddOptOut
 	}
 	// RemoveOptOut takes a person off the opt-out list, if they are on it. It needs no connection to WhatsApp.
 	RemoveOptOut struct {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 )
@@ -15,7 +16,7 @@ var (
 	// ErrNotReady means that the session can't send in its current state.
 	ErrNotReady = errors.New("the account is not ready")
 	// ErrInvalidRecipient means that the recipient is neither a phone number nor a JID.
-	ErrInvalidRecipient = codes.InvalidRecipient.New("invalid recipient")
+	ErrInvalidRecipient = address.ErrInvalid
 	// ErrInvalidMessage means that a message is invalid. The wrapping error gives the reason.
 	ErrInvalidMessage = codes.InvalidRequest.New("invalid message")
 	// ErrFileTooLarge means that a file exceeds the size limit of the node or of WhatsApp.

@@ -25,3 +25,9 @@ type OptOut struct {
 	Source    OptOutSource
 	CreatedAt time.Time
 }
+
+// ImportedOptOut is a person's entry after an import.
+type ImportedOptOut struct {
+	OptOut
+	IsNew bool // the person wasn't listed before
+}

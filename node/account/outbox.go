@@ -2,7 +2,6 @@ package account
 
 import (
 	"errors"
-	"strings"
 	"time"
 
 	"session-manager/node/codes"
@@ -85,25 +84,12 @@ type OutboxRequest struct {
 	APIKey    string // an opaque reference to the caller's API key; empty if no key was required
 }
 
-// ChatKey returns the JID under which the outbox orders the messages to one chat. jids are all known addresses of the chat. It prefers a
-// phone number, and picks the same one for both national forms.
-func ChatKey(jids []string) string {
-	isPhone := func(jid string) bool { return strings.HasSuffix(jid, "@s.whatsapp.net") }
-	key := jids[0]
-	for _, jid := range jids[1:] {
-		if isPhone(jid) && (!isPhone(key) || jid < key) {
-			key = jid
-		}
-	}
-	return key
-}
-
 // OutboxItem describes a message in the outbox.
 type OutboxItem struct {
 	ID         string // sorts in the order of acceptance
 	State      OutboxState
 	To         string // the recipient as the caller wrote it
-	Chat       string // see ChatKey
+	Chat       string // see address.Chat.OutboxKey
 	Tag        string
 	IsReply    bool // a person or a help desk answers a recent message, so the item goes first and ignores the sending hours
 	CreatedAt  time.Time
@@ -121,7 +107,7 @@ type OutboxItem struct {
 type OutboxFilter struct {
 	States []OutboxState
 	Tag    string
-	Chats  []string  // see ChatKey
+	Chats  []string  // see address.Chat.OutboxKey
 	Since  time.Time // the earliest time of acceptance
 }
 

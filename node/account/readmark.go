@@ -1,10 +1,14 @@
 package account
 
-import "time"
+import (
+	"time"
+
+	"session-manager/node/address"
+)
 
 // ReadMark says how far the account has read a chat: up to the newest incoming message that has one of IDs, or was stored by Until.
 type ReadMark struct {
-	Chat   []string // the chat's JIDs; a person may have two
+	Chat   address.Chat // the chat's JIDs; a person may have two
 	IDs    []string
 	Until  time.Time // zero if only IDs count
 	Silent bool      // no read receipts were sent

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/events/chats"
 	"session-manager/node/ownership"
 )
@@ -67,7 +68,7 @@ func (r *Reader) newForecast(ctx context.Context, c ownership.Cliente, item *acc
 	}
 
 	f.ahead = max(f.backlog.Unfinished-1, 0)
-	f.startsChat = !isGroup(item.Chat) && (f.settings.Rules.NewChatsPerDay > 0 || f.backlog.LimitedUntil.After(f.from))
+	f.startsChat = !address.IsGroup(item.Chat) && (f.settings.Rules.NewChatsPerDay > 0 || f.backlog.LimitedUntil.After(f.from))
 	return f, nil
 }
 

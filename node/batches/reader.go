@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/events/chats"
 	"session-manager/node/ownership"
 )
@@ -33,7 +34,7 @@ type Log interface {
 // OptOuts holds the opt-out lists of all accounts.
 type OptOuts interface {
 	// Entries returns the entry of each person, given their addresses. It is zero for a person who isn't listed.
-	Entries(ctx context.Context, c ownership.Cliente, addresses [][]string) ([]account.OptOut, error)
+	Entries(ctx context.Context, c ownership.Cliente, addresses []address.Chat) ([]account.OptOut, error)
 }
 
 // Settings holds the settings of all accounts.
@@ -48,7 +49,7 @@ type Reader struct {
 	OptOuts  OptOuts
 	Settings Settings
 	// ParseChat returns the JIDs that a phone number or JID may mean, the likeliest first.
-	ParseChat func(text string) ([]string, error)
+	ParseChat func(text string) (address.Chat, error)
 }
 
 // pageSize is the number of items whose results are read together.

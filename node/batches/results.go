@@ -4,10 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
-	"strings"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/events/chats"
 	"session-manager/node/ownership"
 	"session-manager/node/payload"
@@ -68,10 +68,10 @@ func (r *Reader) deliveriesOf(ctx context.Context, c ownership.Cliente, items []
 	}
 
 	var deliveries []delivery
-	var names [][]string
+	var names []address.Chat
 	for i := range items {
 		item := &items[i]
-		if item.Ack < account.AckServer || isGroup(item.Chat) {
+		if item.Ack < account.AckServer || address.IsGroup(item.Chat) {
 			continue
 		}
 
@@ -92,8 +92,6 @@ func (r *Reader) deliveriesOf(ctx context.Context, c ownership.Cliente, items []
 	}
 	return deliveries, err
 }
-
-func isGroup(chat string) bool { return strings.HasSuffix(chat, "@g.us") }
 
 // maxKeywords is how many opt-out keywords in a row are passed in the search for an answer.
 const maxKeywords = 5
@@ -156,7 +154,7 @@ func firstAnswer(payloads [][]byte, optOut account.Keywords) time.Time {
 }
 
 func (r *Reader) addOptOuts(ctx context.Context, c ownership.Cliente, deliveries []delivery) error {
-	addresses := make([][]string, len(deliveries))
+	addresses := make([]address.Chat, len(deliveries))
 	for i, d := range deliveries {
 		addresses[i] = d.addresses
 	}

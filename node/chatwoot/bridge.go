@@ -71,11 +71,3 @@ func (b *Bridge) Deliver(ctx context.Context, w *account.Webhook, e *account.Eve
 	}
 	return c.post(ctx, e, &m, tries)
 }
-
-// addressesOf returns the JIDs of a message's chat.
-func addressesOf(m *payload.Message) []string {
-	if m.Group || m.LID == nil {
-		return []string{m.Chat}
-	}
-	return []string{m.Chat, *m.LID}
-}

@@ -57,7 +57,7 @@ func (c client) compose(ctx context.Context, event string, m *payload.Message, t
 func (c client) findOriginal(ctx context.Context, m *payload.Message, id string) (account.ChatwootMessage, error) {
 	found, err := c.Store.MessagesByWhatsAppID(ctx, c.webhook, id)
 	for _, record := range found {
-		if slices.Contains(addressesOf(m), record.Chat) {
+		if m.Addresses().Has(record.Chat) {
 			return record, nil
 		}
 	}

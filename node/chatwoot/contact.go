@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/lib/numberform"
 	"session-manager/node/ownership"
 	"session-manager/node/payload"
@@ -55,7 +56,7 @@ func (c client) conversationFor(ctx context.Context, m *payload.Message, refresh
 
 // contactFor returns the contact of a message's chat. It creates the contact, or adds a number that has become known.
 func (c client) contactFor(ctx context.Context, m *payload.Message, refresh bool) (account.ChatwootContact, error) {
-	known, err := c.Store.ContactsAt(ctx, c.webhook, addressesOf(m))
+	known, err := c.Store.ContactsAt(ctx, c.webhook, m.Addresses())
 	if err != nil {
 		return account.ChatwootContact{}, err
 	}
@@ -97,7 +98,7 @@ func (c client) contactFor(ctx context.Context, m *payload.Message, refresh bool
 
 // phoneOf returns the digits of a phone number's JID, or "" for any other JID.
 func phoneOf(jid string) string {
-	if phone, ok := strings.CutSuffix(jid, "@s.whatsapp.net"); ok {
+	if phone, ok := strings.CutSuffix(jid, address.PhoneSuffix); ok {
 		return phone
 	}
 	return ""

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/node/payload"
 )
@@ -146,7 +147,7 @@ func Body(w *account.Webhook, c ownership.Cliente, stored *account.Event) ([]byt
 // address returns the value of a field that holds a person's phone number. If the number is hidden, the value is empty, or the user ID
 // if the webhook asks for that.
 func (e *event) address(phone, lid string) string {
-	if phone == "" && e.userIDInFrom && strings.HasSuffix(lid, lidSuffix) {
+	if phone == "" && e.userIDInFrom && address.IsLID(lid) {
 		return UserID(lid, "")
 	}
 	return phone
@@ -154,7 +155,7 @@ func (e *event) address(phone, lid string) string {
 
 // phoneOf returns the phone number of a JID, or "" if it has none.
 func phoneOf(jid string) string {
-	number, _ := strings.CutSuffix(jid, "@s.whatsapp.net")
+	number, _ := strings.CutSuffix(jid, address.PhoneSuffix)
 	if strings.Trim(number, "0123456789") != "" {
 		return ""
 	}

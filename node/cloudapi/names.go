@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
@@ -18,8 +19,6 @@ const (
 	userPrefix = "ZZ."
 	// phoneMarker follows userPrefix if only the phone number is known. No LID begins with it.
 	phoneMarker = "0"
-
-	lidSuffix = "@lid"
 )
 
 // MessageID returns the Cloud API form of a message ID. Some clients decode it to extract WhatsApp's own ID.
@@ -58,7 +57,7 @@ func ParseUserID(text string) (to string, ok bool) {
 	if number, isNumber := strings.CutPrefix(digits, phoneMarker); isNumber {
 		return number, number != ""
 	}
-	return digits + lidSuffix, true
+	return digits + address.LIDSuffix, true
 }
 
 // MediaID identifies a file. Its text is the account number followed by 18 digits, so it can't be mistaken for an

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/lib/fair"
 	"session-manager/node/ownership"
 )
@@ -103,11 +104,11 @@ func (a *Account) addWriter(payload []byte) bool {
 	if json.Unmarshal(payload, &m) != nil || m.IsGroup {
 		return false
 	}
-	chats, _ := a.scheduler.cfg.ParseChat(m.Phone) // none if the number is hidden
+
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if len(a.writers) < maxWriters {
-		a.writers = append(append(a.writers, chats...), m.LID)
+		a.writers = append(a.writers, address.InEvent("", m.Phone, m.LID).WithForms()...)
 	}
 	return true
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/lib/bubble"
 	"session-manager/node/ownership"
 	"session-manager/router/api"
@@ -77,7 +78,7 @@ func withAccount(t *testing.T, test func(t *testing.T, a *fakeAccount)) {
 			Store: fx, Describe: api.DescribeSendError, Log: slog.New(slog.DiscardHandler),
 			IsRevoked: func(_ context.Context, key string) (bool, error) { return key == revokedKey, nil },
 			TenantOf:  func(key string) string { return key },
-			ParseChat: func(text string) ([]string, error) { return []string{text}, nil },
+			ParseChat: func(text string) (address.Chat, error) { return []string{text}, nil },
 			LastDirectSend: func() (at time.Time) {
 				fx.with(func() { at = fx.lastDirect })
 				return at

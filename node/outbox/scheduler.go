@@ -13,6 +13,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/lib/fair"
 	"session-manager/node/lib/lograte"
 	"session-manager/node/lib/tick"
@@ -61,7 +62,7 @@ type Config struct {
 	// TenantOf returns the name of the API key that created an item, or "" if that key has no share of its own.
 	TenantOf func(key string) string
 	// ParseChat returns the JIDs that a phone number or JID may mean.
-	ParseChat func(text string) ([]string, error)
+	ParseChat func(text string) (address.Chat, error)
 	// LastDirectSend returns when this node last began to send a message for a waiting caller.
 	LastDirectSend func() time.Time
 	Metrics        prometheus.Registerer

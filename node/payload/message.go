@@ -5,9 +5,11 @@ import (
 	"encoding/json"
 	"time"
 
+	"go.mau.fi/util/ptr"
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 )
 
 // Message is the payload of a message, or of a change to one.
@@ -97,6 +99,14 @@ type Person struct {
 	Phone *string `json:"phone"` // digits
 	LID   *string `json:"lid"`   // a JID
 }
+
+// In returns the addresses of the chat in which an event names the person.
+func (p Person) In(chat string) address.Chat {
+	return address.InEvent(chat, ptr.Val(p.Phone), ptr.Val(p.LID))
+}
+
+// Addresses returns the addresses of the message's chat.
+func (m *Message) Addresses() address.Chat { return m.In(m.Chat) }
 
 // addresses returns a person's phone number and LID, without the device. alt is the other address, if WhatsApp has sent
 // it.

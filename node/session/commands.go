@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/session/internal/lifecycle"
 )
 
@@ -26,7 +27,7 @@ func (s *Session) Do(ctx context.Context, command account.Command) error {
 
 // Send sends a message, and returns when WhatsApp's server has acknowledged it. See send.Sender.Send for its errors.
 func (s *Session) Send(ctx context.Context, m account.Message) (account.Sent, error) {
-	if account.IsChannel(m.To) {
+	if address.IsChannel(m.To) {
 		return s.channels().Send(ctx, m)
 	}
 	return s.sender.Send(ctx, m)
@@ -93,7 +94,14 @@ var coreHandlers = []handler{
 		return err
 	}),
 	on(usesSettings, func(ctx context.Context, s *Session, c *account.ImportOptOuts) (err error) {
-		c.Added, err = s.optOuts.Import(ctx, c.People)
+		if c.Unresolved, err = s.recipients.IdentifyAll(ctx, c.People); err != nil {
+			return err
+		}
+		c.Entries, err = s.optOuts.Import(ctx, c.People)
+		return err
+	}),
+	on(usesSettings, func(ctx context.Context, s *Session, c *account.IdentifyPerson) (err error) {
+		_, c.Unresolved, err = s.recipients.Identify(ctx, c.Who)
 		return err
 	}),
 	on(usesSettings, func(ctx context.Context, s *Session, c *account.RemoveOptOut) error {

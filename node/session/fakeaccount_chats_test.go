@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/cloudapi"
 )
 
@@ -89,17 +90,19 @@ func (acct *fakeAccount) PutForm(_ context.Context, number, known string) error 
 
 // The tests of package store and the end-to-end tests cover unread counts, which need the real index.
 
-func (*fakeAccount) MarkRead(context.Context, account.ReadMark) error                   { return nil }
-func (*fakeAccount) MarkAllRead(context.Context) error                                  { return nil }
-func (*fakeAccount) MarkImportedUnread(context.Context, []string, time.Time, int) error { return nil }
+func (*fakeAccount) MarkRead(context.Context, account.ReadMark) error { return nil }
+func (*fakeAccount) MarkAllRead(context.Context) error                { return nil }
+func (*fakeAccount) MarkImportedUnread(context.Context, address.Chat, time.Time, int) error {
+	return nil
+}
 
 func (*fakeAccount) SentChats(context.Context, string) ([]string, error) { return nil, nil }
 
-func (*fakeAccount) LastLiveMessage(context.Context, []string) (account.LiveMessage, error) {
+func (*fakeAccount) LastLiveMessage(context.Context, address.Chat) (account.LiveMessage, error) {
 	return account.LiveMessage{}, nil
 }
 
-func (*fakeAccount) UnreadMessages(context.Context, []string) ([]account.UnreadMessage, error) {
+func (*fakeAccount) UnreadMessages(context.Context, address.Chat) ([]account.UnreadMessage, error) {
 	return nil, nil
 }
 

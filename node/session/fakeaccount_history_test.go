@@ -9,6 +9,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/payload"
 )
 
@@ -74,7 +75,7 @@ func (acct *fakeAccount) messagesIn(chat []string) (list []account.PlacedEvent, 
 	return list, ids
 }
 
-func (acct *fakeAccount) OldestMessages(_ context.Context, chat []string, firstID string, limit int) ([]account.PlacedEvent, error) {
+func (acct *fakeAccount) OldestMessages(_ context.Context, chat address.Chat, firstID string, limit int) ([]account.PlacedEvent, error) {
 	list, ids := acct.messagesIn(chat)
 	if firstID != "" {
 		if !slices.Contains(ids, firstID) {
@@ -85,7 +86,7 @@ func (acct *fakeAccount) OldestMessages(_ context.Context, chat []string, firstI
 	return list[:min(len(list), limit)], nil
 }
 
-func (acct *fakeAccount) LastMessage(_ context.Context, chat []string) (int64, error) {
+func (acct *fakeAccount) LastMessage(_ context.Context, chat address.Chat) (int64, error) {
 	list, _ := acct.messagesIn(chat)
 	if len(list) == 0 {
 		return 0, nil

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 )
 
 // newChat is a chat that counts against new_chats_per_day.
@@ -68,7 +69,7 @@ func entryOf(jids []string) func(account.OptOut) bool {
 	}
 }
 
-func (acct *fakeAccount) OptOut(_ context.Context, jids []string) (account.OptOut, bool, error) {
+func (acct *fakeAccount) OptOut(_ context.Context, jids address.Chat) (account.OptOut, bool, error) {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	acct.ruleQueries++
@@ -78,7 +79,7 @@ func (acct *fakeAccount) OptOut(_ context.Context, jids []string) (account.OptOu
 	return account.OptOut{}, false, nil
 }
 
-func (acct *fakeAccount) PutOptOut(_ context.Context, jids []string, source account.OptOutSource) (account.OptOut, error) {
+func (acct *fakeAccount) PutOptOut(_ context.Context, jids address.Chat, source account.OptOutSource) (account.OptOut, error) {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	if acct.failOptOuts > 0 {
@@ -103,7 +104,7 @@ func (acct *fakeAccount) PutOptOut(_ context.Context, jids []string, source acco
 
 // ImportOptOuts and PutWith need transactions, so the end-to-end tests cover them.
 
-func (*fakeAccount) ImportOptOuts(context.Context, [][]string) ([]account.OptOut, error) {
+func (*fakeAccount) ImportOptOuts(context.Context, []address.Chat) ([]account.ImportedOptOut, error) {
 	return nil, errors.ErrUnsupported
 }
 
@@ -111,12 +112,12 @@ func (*fakeAccount) PutWith(context.Context, string, func(context.Context) ([][]
 	return errors.ErrUnsupported
 }
 
-func (acct *fakeAccount) DeleteOptOut(_ context.Context, jids []string) error {
+func (acct *fakeAccount) DeleteOptOut(_ context.Context, jids address.Chat) error {
 	acct.update(func() { acct.optOuts = slices.DeleteFunc(acct.optOuts, entryOf(jids)) })
 	return nil
 }
 
-func (acct *fakeAccount) HasWritten(_ context.Context, jids []string) (bool, error) {
+func (acct *fakeAccount) HasWritten(_ context.Context, jids address.Chat) (bool, error) {
 	acct.update(func() { acct.ruleQueries++ })
 	return slices.ContainsFunc(acct.payloads(account.EventMessage), func(p string) bool {
 		return slices.ContainsFunc(jids, func(jid string) bool { return strings.Contains(p, `"chat":"`+jid+`"`) })
@@ -141,7 +142,7 @@ func chatWith(jids []string) func(newChat) bool {
 	}
 }
 
-func (acct *fakeAccount) HasNewChat(_ context.Context, jids []string, now time.Time) (bool, error) {
+func (acct *fakeAccount) HasNewChat(_ context.Context, jids address.Chat, now time.Time) (bool, error) {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	acct.ruleQueries++
@@ -149,14 +150,14 @@ func (acct *fakeAccount) HasNewChat(_ context.Context, jids []string, now time.T
 }
 
 // PutNewChat doesn't merge entries, so that a test notices a chat that is counted twice.
-func (acct *fakeAccount) PutNewChat(_ context.Context, jids []string, now time.Time) error {
+func (acct *fakeAccount) PutNewChat(_ context.Context, jids address.Chat, now time.Time) error {
 	acct.update(func() {
 		acct.newChats, acct.ruleQueries = append(acct.newChats, newChat{jids, now}), acct.ruleQueries+1
 	})
 	return nil
 }
 
-func (acct *fakeAccount) DeleteNewChat(_ context.Context, jids []string) error {
+func (acct *fakeAccount) DeleteNewChat(_ context.Context, jids address.Chat) error {
 	acct.update(func() { acct.newChats = slices.DeleteFunc(acct.newChats, chatWith(jids)) })
 	return nil
 }

@@ -8,10 +8,11 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
-func (acct *fakeAccount) ErasePerson(context.Context, []string, func([]byte)) error { return nil }
+func (acct *fakeAccount) ErasePerson(context.Context, address.Chat, func([]byte)) error { return nil }
 
 // slowPurgeAccount is an account whose ErasePerson blocks until proceed is closed.
 type slowPurgeAccount struct {
@@ -20,7 +21,7 @@ type slowPurgeAccount struct {
 	proceed chan struct{}
 }
 
-func (s *slowPurgeAccount) ErasePerson(_ context.Context, names []string, _ func([]byte)) error {
+func (s *slowPurgeAccount) ErasePerson(_ context.Context, names address.Chat, _ func([]byte)) error {
 	s.names <- names
 	<-s.proceed
 	return nil
@@ -55,7 +56,7 @@ func TestForgetPersonContinuesWithoutCaller(t *testing.T) {
 // panickingPurgeAccount is an account whose ErasePerson panics.
 type panickingPurgeAccount struct{ *fakeAccount }
 
-func (panickingPurgeAccount) ErasePerson(context.Context, []string, func([]byte)) error {
+func (panickingPurgeAccount) ErasePerson(context.Context, address.Chat, func([]byte)) error {
 	panic("unreadable event")
 }
 

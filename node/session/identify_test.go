@@ -10,9 +10,10 @@ import (
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
+	"session-manager/node/address"
 )
 
-func (*fakeAccount) MayBeHidden(context.Context, []string) (bool, error) { return false, nil }
+func (*fakeAccount) MayBeHidden(context.Context, []address.Chat) (bool, error) { return false, nil }
 
 // hearHidden makes a new phone with a hidden number write to the account, and returns its LID.
 func (a tenant) hearHidden(number string) string {

@@ -13,6 +13,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/node/store"
 	"session-manager/node/store/storetest"
@@ -174,7 +175,7 @@ func accountWrites(a *store.Account, device *wastore.Device) map[string]func(ctx
 			return a.OptOuts.KeepAddresses(ctx, []string{them.String(), lid.String()})
 		},
 		"ImportOptOuts": func(ctx context.Context) error {
-			return storetest.ErrorOf(a.OptOuts.ImportOptOuts(ctx, [][]string{{"5491100000077@s.whatsapp.net"}}))
+			return storetest.ErrorOf(a.OptOuts.ImportOptOuts(ctx, []address.Chat{{"5491100000077@s.whatsapp.net"}}))
 		},
 		"PutWith": func(ctx context.Context) error {
 			return a.Log.PutWith(ctx, account.EventOptedOut, func(context.Context) ([][]byte, error) { return [][]byte{[]byte("{}")}, nil })

@@ -11,6 +11,7 @@ import (
 	wastore "go.mau.fi/whatsmeow/store"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/node/store"
 	"session-manager/node/store/storetest"
@@ -46,7 +47,7 @@ func putOptOut(t *testing.T, a *store.Account, jids []string, source account.Opt
 func wantOptedOut(t *testing.T, s *store.Store, a *store.Account, jids []string, want bool) {
 	t.Helper()
 	_, found, err1 := a.OptOuts.OptOut(storetest.Context(t), jids)
-	entries, err2 := s.OptOuts.Entries(storetest.Context(t), a.Guard.Hold.Cliente(), [][]string{jids})
+	entries, err2 := s.OptOuts.Entries(storetest.Context(t), a.Guard.Hold.Cliente(), []address.Chat{jids})
 	listed := entries[0] != account.OptOut{}
 	if err := errors.Join(err1, err2); err != nil || found != want || listed != want {
 		t.Errorf("%v: the owner finds %v and other nodes %v, want %v: %v", jids, found, listed, want, err)
@@ -112,7 +113,7 @@ func TestOptOutsOfOnePersonAreMerged(t *testing.T) {
 		learnPair(t, device, storetest.Eva)
 		want.Phone, want.LID = storetest.Eva.PN.User, storetest.Eva.LID.User
 		var puts sync.WaitGroup
-		for _, jids := range [][]string{evaByLID, evaByPhone, evaByLID, evaByPhone} {
+		for _, jids := range []address.Chat{evaByLID, evaByPhone, evaByLID, evaByPhone} {
 			puts.Go(func() {
 				if got, err := a.OptOuts.PutOptOut(storetest.Context(t), jids, account.OptOutByKeyword); err != nil || got != want {
 					t.Errorf("got %+v, %v; want %+v", got, err, want)
@@ -142,12 +143,12 @@ func TestOptOutSurvivesTheDeletionOfThePersonsData(t *testing.T) {
 	t.Parallel()
 	storetest.OnBoth(t, func(t *testing.T, url string) {
 		s := storetest.Open(t, url, "n1")
-		for i, jids := range [][]string{evaByPhone, evaByLID} {
+		for i, jids := range []address.Chat{evaByPhone, evaByLID} {
 			cliente := ownership.Cliente(5 + i)
 			a, device, _ := storetest.PairedAccount(t, s, cliente, 10, fmt.Sprint("549110000000", cliente))
 			want := putOptOut(t, a, jids, account.OptOutByAPI)
 			learnPair(t, device, storetest.Eva)
-			for _, erased := range [][]string{evaByPhone, {storetest.Leo.PN.String()}} {
+			for _, erased := range []address.Chat{evaByPhone, {storetest.Leo.PN.String()}} {
 				if err := a.Purge.ErasePerson(storetest.Context(t), erased, func([]byte) {}); err != nil {
 					t.Fatal(err)
 				}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
@@ -30,7 +31,7 @@ type Config struct {
 	Webhooks  func() (Webhooks, Deliveries)
 	Keys      *keys.File // API keys of the public port; nil if none are required
 	// Chat returns the JIDs that a phone number or JID may refer to, most likely first.
-	Chat func(text string) (jids []string, err error)
+	Chat func(text string) (address.Chat, error)
 	// KeyProblem returns why a Chatwoot bridge's API key no longer lets it send, or "".
 	KeyProblem func(ctx context.Context, bridge *account.Chatwoot) (string, error)
 	// Phone returns an account's phone number as digits, or "" if it isn't known.

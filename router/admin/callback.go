@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/rest"
@@ -14,7 +15,7 @@ import (
 // clients mistake a group message for a private one and reply in private.
 func newCallback(c ownership.Cliente) account.Webhook {
 	w := newWebhook(c)
-	w.Format, w.Signature, w.Ignore = account.FormatCloud, "github", []string{"@g.us"}
+	w.Format, w.Signature, w.Ignore = account.FormatCloud, "github", []string{address.GroupSuffix}
 	w.Events = []string{account.EventMessage, account.EventReaction, account.EventAck}
 	return w
 }

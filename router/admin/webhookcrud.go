@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
@@ -86,7 +87,7 @@ func (q *WebhookRequest) Create(ctx context.Context) (resp call.Response, err er
 		return resp, errBridgeScope
 	}
 	if isBridge && p.Ignore == nil {
-		w.Ignore = []string{"@g.us"}
+		w.Ignore = []string{address.GroupSuffix}
 	}
 
 	if w, err = q.webhooks.Create(ctx, w, from); err != nil {

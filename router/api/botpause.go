@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/events/chats"
 	"session-manager/node/ownership"
@@ -27,7 +28,7 @@ func (h *Handler) botPauseRoutes() []call.Action {
 // BotPauseStore reads where the bots of any account are paused.
 type BotPauseStore interface {
 	// PauseEnds returns the end of the latest pause in each chat, or the zero time. A chat is given by its JIDs.
-	PauseEnds(ctx context.Context, c ownership.Cliente, chats [][]string) ([]time.Time, error)
+	PauseEnds(ctx context.Context, c ownership.Cliente, chats []address.Chat) ([]time.Time, error)
 }
 
 // PauseBot handles PUT /chats/{chat}/bot-pause.
@@ -61,7 +62,7 @@ func (h *Handler) ResumeBot(ctx context.Context, req *call.Request, s account.Se
 
 // addBotPauses sets BotPausedUntil of the chats in which the bot is paused.
 func (h *Handler) addBotPauses(ctx context.Context, c ownership.Cliente, list []chats.Chat) error {
-	addresses := make([][]string, len(list))
+	addresses := make([]address.Chat, len(list))
 	for i := range list {
 		addresses[i] = []string{list[i].Chat}
 	}

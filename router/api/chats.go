@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/events/chats"
 	"session-manager/router/call"
@@ -109,7 +110,7 @@ var errNoMessage = codes.MessageNotFound.New("message not found")
 
 // Message handles GET /messages/{id}.
 func (h *Handler) Message(ctx context.Context, req *call.Request) call.Response {
-	var names []string
+	var names address.Chat
 	if chat := req.Arg("chat"); chat != "" {
 		var err error
 		if names, err = h.Chat(chat); err != nil {
@@ -161,7 +162,7 @@ func allowedChatsOf(ctx context.Context, log chats.Log, req *call.Request, id st
 	if err != nil {
 		return nil, err
 	}
-	var allowed [][]string
+	var allowed []address.Chat
 	for _, m := range found {
 		if req.AllowsChat(m.Chat) {
 			allowed = append(allowed, []string{m.Chat})
@@ -203,6 +204,3 @@ func (h *Handler) readChats(
 	}
 	return call.JSON(http.StatusOK, body)
 }
-
-// IsGroupJID reports whether text is a group's JID.
-func IsGroupJID(text string) bool { return strings.HasSuffix(text, "@g.us") }

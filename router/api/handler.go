@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/events/chats"
 	"session-manager/node/lib/netguard"
 	"session-manager/node/media/convert"
@@ -55,7 +56,7 @@ type Handler struct {
 	// Person returns the JID for a phone number or JID in a request, or account.ErrInvalidRecipient.
 	Person func(text string) (jid string, err error)
 	// Chat is like Person, but accepts groups and returns all JIDs that the text may mean, the likeliest first.
-	Chat func(text string) (jids []string, err error)
+	Chat func(text string) (address.Chat, error)
 	// Forward sends a request to the account's owner and returns the response.
 	Forward func(req *call.Request) call.Response
 	// ActionByNumber returns the action with the given wire number.

@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/lib/phonenumber"
 	"session-manager/router/call"
@@ -16,11 +17,16 @@ import (
 // maxImportedOptOuts limits the numbers in one request to POST /opt-outs.
 const maxImportedOptOuts = 10_000
 
+const hiddenChatsWarning = "The account has chats with people who hide their number, and can't tell whether they are on this list. " +
+	"To protect such a chat, add its number alone while the account is READY, or add its LID"
+
 // importResult says what became of one number in a request to POST /opt-outs.
 type importResult struct {
-	Input  string        `json:"input"`
-	Result string        `json:"result"` // added, already_listed or invalid
-	Error  *ErrorSummary `json:"error,omitempty"`
+	Input   string        `json:"input"`
+	Result  string        `json:"result"` // added, already_listed or invalid
+	Phone   *string       `json:"phone"`  // the digits as stored
+	Warning string        `json:"warning,omitempty"`
+	Error   *ErrorSummary `json:"error,omitempty"`
 }
 
 // ImportOptOuts handles POST /opt-outs.
@@ -57,21 +63,30 @@ func (h *Handler) ImportOptOuts(ctx context.Context, req *call.Request, s accoun
 	}
 
 	for i, result := range valid {
+		entry := command.Entries[i]
+		result.Phone = rest.OrNull(entry.Phone)
+		result.Warning = optOutWarning(entry.OptOut)
 		result.Result = "already_listed"
-		if command.Added[i] {
+		if entry.IsNew {
 			result.Result = "added"
 		}
 	}
-	return call.JSON(http.StatusOK, struct {
+
+	body := struct {
 		Results []importResult `json:"results"`
-	}{results})
+		Warning string         `json:"warning,omitempty"`
+	}{Results: results}
+	if command.Unresolved {
+		body.Warning = hiddenChatsWarning
+	}
+	return WarnIfUnresolved(call.JSON(http.StatusOK, body), command.Unresolved)
 }
 
 // parseImported is like parseOptOut, for an address that may be a national number of a country.
-func (h *Handler) parseImported(input, country string) ([]string, error) {
-	address, err := rest.ResolveNumber(phonenumber.TrimFraction(input), country)
+func (h *Handler) parseImported(input, country string) (address.Chat, error) {
+	text, err := rest.ResolveNumber(phonenumber.TrimFraction(input), country)
 	if err != nil {
 		return nil, err
 	}
-	return h.parseOptOut(address)
+	return h.parseOptOut(text)
 }

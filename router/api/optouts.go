@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/lib/phonenumber"
 	"session-manager/node/ownership"
@@ -37,9 +38,9 @@ type OptOutStore interface {
 	// OptOuts returns a page of an account's list. cursor is "" for the first page, and next is "" after the last one.
 	OptOuts(ctx context.Context, c ownership.Cliente, cursor string, limit int) (list []account.OptOut, next string, err error)
 	// Entries returns the entry of each person, given their addresses. It is zero for a person who isn't listed.
-	Entries(ctx context.Context, c ownership.Cliente, addresses [][]string) ([]account.OptOut, error)
+	Entries(ctx context.Context, c ownership.Cliente, addresses []address.Chat) ([]account.OptOut, error)
 	// LastLiveMessage returns a person's last live message. It is zero if none arrived within account.ReplyWindow.
-	LastLiveMessage(ctx context.Context, c ownership.Cliente, jids []string) (account.LiveMessage, error)
+	LastLiveMessage(ctx context.Context, c ownership.Cliente, jids address.Chat) (account.LiveMessage, error)
 }
 
 // isOptOutCursor matches the cursors of OptOutStore.OptOuts.
@@ -51,12 +52,13 @@ type optOutBody struct {
 	LID       *string              `json:"lid"`   // a JID
 	Source    account.OptOutSource `json:"source"`
 	CreatedAt string               `json:"created_at"`
+	Warning   string               `json:"warning,omitempty"`
 }
 
 func optOutOf(o account.OptOut) optOutBody {
 	b := optOutBody{Phone: rest.OrNull(o.Phone), Source: o.Source, CreatedAt: rest.Time(o.CreatedAt)}
 	if o.LID != "" {
-		b.LID = new(o.LID + "@lid")
+		b.LID = new(o.LID + address.LIDSuffix)
 	}
 	return b
 }
@@ -108,7 +110,7 @@ func (h *Handler) ShowOptOut(ctx context.Context, req *call.Request) call.Respon
 		return req.Reject(codes.SessionNotFound)
 	}
 
-	entries, err := store.Entries(ctx, req.Cliente, [][]string{jids})
+	entries, err := store.Entries(ctx, req.Cliente, []address.Chat{jids})
 	switch {
 	case err != nil:
 		return rest.RejectError(h.Log, req, err)
@@ -119,12 +121,12 @@ func (h *Handler) ShowOptOut(ctx context.Context, req *call.Request) call.Respon
 }
 
 // parseOptOut returns the JIDs that a person's address may mean, or an error for the caller.
-func (h *Handler) parseOptOut(address string) ([]string, error) {
-	if err := checkPossible(address); err != nil {
+func (h *Handler) parseOptOut(text string) (address.Chat, error) {
+	if err := checkPossible(text); err != nil {
 		return nil, err
 	}
-	jids, err := h.Chat(address)
-	if err == nil && IsGroupJID(jids[0]) {
+	jids, err := h.Chat(text)
+	if err == nil && jids.IsGroup() {
 		err = fmt.Errorf("%w: expected a person, not a group", account.ErrInvalidRecipient)
 	}
 	return jids, err
@@ -132,12 +134,21 @@ func (h *Handler) parseOptOut(address string) ([]string, error) {
 
 // checkPossible rejects a number whose opt-out would protect nobody. A JID as events have it is exempt, because WhatsApp may know numbers
 // that the numbering plans don't.
-func checkPossible(address string) error {
-	number, err := phonenumber.Parse(strings.TrimSuffix(address, "@c.us"))
+func checkPossible(text string) error {
+	number, err := phonenumber.Parse(strings.TrimSuffix(text, address.LegacySuffix))
 	if err == nil && !phonenumber.IsPossible(number) {
 		return rest.InvalidError("The number +" + number + " can't exist; add its country code, or pass default_country")
 	}
 	return nil
+}
+
+// optOutWarning returns a warning if an entry probably protects nobody. Such a number isn't rejected, because numbering plans get outdated.
+// A LID proves that WhatsApp knows the number.
+func optOutWarning(entry account.OptOut) string {
+	if entry.Phone == "" || entry.LID != "" || phonenumber.IsValid(entry.Phone) {
+		return ""
+	}
+	return "+" + entry.Phone + " is not a valid number, so this entry may protect nobody; check its country code and area code"
 }
 
 func (h *Handler) forwardIfPossible(ctx context.Context, req *call.Request) call.Response {
@@ -153,7 +164,10 @@ func (h *Handler) AddOptOut(ctx context.Context, req *call.Request, s account.Se
 	if err := s.Do(ctx, &add); err != nil {
 		return rejectStoredChange(req, err)
 	}
-	return WarnIfUnresolved(call.JSON(http.StatusOK, optOutOf(add.Entry)), add.Unresolved)
+
+	body := optOutOf(add.Entry)
+	body.Warning = optOutWarning(add.Entry)
+	return WarnIfUnresolved(call.JSON(http.StatusOK, body), add.Unresolved)
 }
 
 // RemoveOptOut handles DELETE /opt-outs/{number}.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/events/chats"
 	"session-manager/node/events/search"
@@ -35,7 +36,7 @@ func (h *Handler) Search(ctx context.Context, req *call.Request) call.Response {
 	if err != nil {
 		return req.Reject(codes.InvalidRequest, err.Error())
 	}
-	var names []string
+	var names address.Chat
 	if req.HasArg("chat") {
 		if names, err = h.Chat(req.Arg("chat")); err != nil {
 			return req.Reject(codes.InvalidRecipient, err.Error())

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
@@ -91,7 +92,7 @@ func accountOf(a *Account) accountBody {
 		b.LastPhone = strings.TrimPrefix(snap.LastPhone, "+")
 	}
 	if snap.LID != "" && b.Phone != nil {
-		lid := snap.LID + "@lid"
+		lid := snap.LID + address.LIDSuffix
 		b.LID = &lid
 	}
 	if cause := snap.Problem(); cause.Code != "" {

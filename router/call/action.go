@@ -3,6 +3,7 @@ package call
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -216,3 +217,12 @@ func (t *Table) Methods(path string) (methods []string) {
 	slices.Sort(methods)
 	return methods
 }
+
+// Country is the field or query parameter that names the country of national numbers.
+const Country = "default_country"
+
+// IsCountry reports whether a name is Country in any case, such as defaultCountry. Routes that ignore unknown names must not ignore this one,
+// because the message would go to a stranger abroad.
+func IsCountry(name string) bool { return countryName.MatchString(name) }
+
+var countryName = regexp.MustCompile(`^(?i)default[-_ ]?country$`)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 )
 
 // readableGroupsArg is the argument that lists the groups that a private reply may quote. It grants access instead of limiting it, so
@@ -20,7 +21,7 @@ func (req *Request) SetReadableGroups() {
 
 	groups := []string{account.AllGroups}
 	if req.Grant != nil && req.Grant.Chats != nil {
-		groups = slices.DeleteFunc(slices.Clone(req.Grant.Chats), func(jid string) bool { return !strings.HasSuffix(jid, "@g.us") })
+		groups = slices.DeleteFunc(slices.Clone(req.Grant.Chats), func(jid string) bool { return !address.IsGroup(jid) })
 	}
 	req.Set(readableGroupsArg, strings.Join(groups, " "))
 }

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"session-manager/node/address"
 )
 
 // MaxChats is the maximum number of chats that a key can be limited to.
@@ -20,7 +22,7 @@ var canonicalJID = regexp.MustCompile(`^([1-9]\d{4,14}@s\.whatsapp\.net|\d+@lid|
 
 // ParseChats converts phone numbers and JIDs to the value of Grant.Chats. The function parse returns the JIDs that one of them may refer
 // to. Only the first is kept, so that the key shows a number in the national form in which it was entered.
-func ParseChats(texts []string, parse func(string) (jids []string, err error)) ([]string, error) {
+func ParseChats(texts []string, parse func(string) (address.Chat, error)) ([]string, error) {
 	if err := checkChatCount(len(texts)); err != nil {
 		return nil, err
 	}
@@ -30,7 +32,7 @@ func ParseChats(texts []string, parse func(string) (jids []string, err error)) (
 		if err != nil {
 			return nil, err
 		}
-		chats = append(chats, jids[0])
+		chats = append(chats, jids.JID())
 	}
 	return sortedSet(chats), nil
 }

@@ -132,6 +132,16 @@ func (e API) routePhones(mux *http.ServeMux) {
 		}
 		return struct{}{}, e.Phones.Reinstall(r.PathValue("number"), in.Tell)
 	}))
+	mux.HandleFunc("POST /phones/{number}/register", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
+		var in struct{ Keep bool }
+		if r.ContentLength != 0 {
+			if err := decode(r, &in); err != nil {
+				return nil, err
+			}
+		}
+		lid, err := e.Phones.RegisterAnew(r.PathValue("number"), in.Keep)
+		return map[string]string{"lid": lid}, err
+	}))
 	mux.HandleFunc("POST /phones/{number}/read", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in phone.ReadRequest
 		if err := decode(r, &in); err != nil {

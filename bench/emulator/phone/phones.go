@@ -196,3 +196,21 @@ func (ps *Phones) Reinstall(number string, notify bool) error {
 	ps.server.Reinstalled(p.self, notify)
 	return nil
 }
+
+// RegisterAnew gives a number to a new account with an empty phone, and returns its LID. See server.Server.ReleaseNumber for keepFormer.
+func (ps *Phones) RegisterAnew(number string, keepFormer bool) (lid string, err error) {
+	former, err := ps.find(number)
+	if err != nil {
+		return "", err
+	}
+	former.mail.waitProcessed()
+
+	person := former.self
+	person.LID.User = server.LIDOf(person.LID.User)
+	p := ps.newPhone(person)
+
+	ps.mu.Lock()
+	defer ps.mu.Unlock()
+	ps.all[person.Number] = p
+	return person.LID.String(), ps.server.AddAccount(person, p, ps.server.ReleaseNumber(former.self, keepFormer)...)
+}

@@ -143,6 +143,31 @@ func (s *Server) AddAccount(person Person, phone Phone, forms ...string) error {
 	return nil
 }
 
+// ReleaseNumber frees a phone's number for a new account, and returns the number's other forms. The former account is deleted, unless keep
+// is set: then its LID still receives messages, whose acknowledgements have refresh_lid. Nobody is notified.
+func (s *Server) ReleaseNumber(phone Person, keep bool) (forms []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	a := s.accounts[phone.Number]
+	for _, d := range a.sortedDevices() {
+		s.removeLocked(d, "the number was registered anew")
+	}
+	for form, owner := range s.forms {
+		if owner == a {
+			forms = append(forms, form)
+			delete(s.forms, form)
+		}
+	}
+
+	a.phone.SetAway(true)
+	delete(s.accounts, a.Number)
+	if !keep {
+		delete(s.lids, a.LID.User)
+	}
+	return forms
+}
+
 // accountLocked returns the account of a phone number JID or LID, or nil.
 func (s *Server) accountLocked(j types.JID) *account {
 	switch j.Server {

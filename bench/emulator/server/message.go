@@ -61,6 +61,9 @@ func (s *Server) receiveMessage(c *conn, d *device, n *node) {
 	} else if hash := s.staleListLocked(m); hash != "" {
 		ack["phash"] = hash // makes the client refresh its stale device list
 	}
+	if m.target != nil && s.accounts[m.target.Number] != m.target {
+		ack["refresh_lid"] = "true"
+	}
 	if code == 0 && s.losesAckLocked(d) {
 		ev.Kind = referee.KindLostAck
 		s.referee.Record(ev)

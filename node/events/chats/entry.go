@@ -2,10 +2,9 @@ package chats
 
 import (
 	"encoding/json"
-	"slices"
-	"strings"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 )
 
 // entry is an event that concerns a chat, with the relevant fields of its payload.
@@ -65,30 +64,13 @@ func (e *entry) isMessage() bool {
 }
 
 // isDirect reports whether the entry's chat is with one person.
-func (e *entry) isDirect() bool { return !isGroup(e.Chat) && !strings.HasSuffix(e.Chat, "@broadcast") }
+func (e *entry) isDirect() bool { return !address.IsGroup(e.Chat) && !address.IsBroadcast(e.Chat) }
 
-// addresses returns the JIDs of the entry's chat. A person has up to two.
-func (e *entry) addresses() []string {
-	var list []string
-	if e.isDirect() {
-		if e.LID != nil {
-			list = append(list, *e.LID)
-		}
-		if e.Phone != nil {
-			list = append(list, *e.Phone+phoneSuffix)
-		}
-	}
-	if list == nil {
-		list = append(list, e.Chat)
-	}
-	return list
+func (e *entry) addresses() address.Chat {
+	return address.InEvent(e.Chat, emptyIfNil(e.Phone), emptyIfNil(e.LID))
 }
 
-// sameChat reports whether the chats of two entries share an address.
-func (e *entry) sameChat(other *entry) bool {
-	addresses := other.addresses()
-	return slices.ContainsFunc(e.addresses(), func(jid string) bool { return slices.Contains(addresses, jid) })
-}
+func (e *entry) sameChat(other *entry) bool { return e.addresses().Is(other.addresses()) }
 
 // author identifies the sender. It prefers the LID, which stays the same when a phone number becomes known.
 func (e *entry) author() string {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
@@ -115,7 +116,7 @@ func (r Reader) threadsNamed(ctx context.Context, c ownership.Cliente, f Filter,
 
 // describe converts a thread and its last message to the API form. linked is the account's number, or "".
 func describe(t *thread, last *Message, linked string) Chat {
-	chat := Chat{Chat: t.Chat, Name: nilIfEmpty(t.name()), Group: isGroup(t.Chat), Last: last.JSON, Unread: t.unread}
+	chat := Chat{Chat: t.Chat, Name: nilIfEmpty(t.name()), Group: address.IsGroup(t.Chat), Last: last.JSON, Unread: t.unread}
 	if linked != "" && last.entry.Own != linked {
 		chat.PreviousNumber = last.entry.Own
 	}
@@ -124,7 +125,7 @@ func describe(t *thread, last *Message, linked string) Chat {
 	}
 	chat.Phone, chat.LID = cmp.Or(nilIfEmpty(t.person.Phone), last.entry.Phone), cmp.Or(nilIfEmpty(t.person.LID), last.entry.LID)
 	if t.person.Phone != "" { // a number that only the message has may belong to someone else by now
-		chat.Chat = t.person.Phone + phoneSuffix
+		chat.Chat = t.person.Phone + address.PhoneSuffix
 	}
 	if chat.Name == nil && !last.entry.FromMe {
 		chat.Name = last.entry.Name

@@ -142,7 +142,7 @@ func (r Reader) completeAddresses(ctx context.Context, c ownership.Cliente, m *e
 	if !m.isDirect() || (m.Phone == nil) == (m.LID == nil) || !slices.ContainsFunc(related, isApart) {
 		return nil
 	}
-	jid := m.addresses()[0]
+	jid := m.addresses().IndexKey()
 	people, err := r.people(ctx, c, []string{jid})
 	m.Phone, m.LID = cmp.Or(m.Phone, nilIfEmpty(people[jid].Phone)), cmp.Or(m.LID, nilIfEmpty(people[jid].LID))
 	return err

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
@@ -72,6 +73,15 @@ func (l *fakeLog) Acks(context.Context, ownership.Cliente, []string) (map[string
 	return l.acks, nil
 }
 
+func (l *fakeLog) KnownPairs(context.Context, ownership.Cliente, []string) (address.Pairs, error) {
+	pairs := address.Pairs{}
+	for _, p := range l.people {
+		pairs[p.LID] = address.Phone(p.Phone)
+		pairs[address.Phone(p.Phone)] = p.LID
+	}
+	return pairs, nil
+}
+
 func (l *fakeLog) People(_ context.Context, _ ownership.Cliente, phones, lids []string) (list []account.Person, err error) {
 	find := func(person account.Person, is func(account.Person) bool) {
 		if i := slices.IndexFunc(l.people, is); i >= 0 {
@@ -97,7 +107,7 @@ func from(id, phone, lid string, more map[string]any) map[string]any {
 		p["lid"], p["chat"], p["from"] = lid, lid, lid
 	}
 	if phone != "" {
-		p["phone"], p["chat"], p["from"] = phone, phone+phoneSuffix, phone+phoneSuffix
+		p["phone"], p["chat"], p["from"] = phone, phone+address.PhoneSuffix, phone+address.PhoneSuffix
 	}
 	for key, value := range more {
 		p[key] = value
@@ -107,7 +117,7 @@ func from(id, phone, lid string, more map[string]any) map[string]any {
 
 // to returns the payload of an outgoing message.
 func to(id, phone, lid string, more map[string]any) map[string]any {
-	p := from(id, phone, lid, map[string]any{"from_me": true, "from": "me" + phoneSuffix, "name": nil, "source": "api"})
+	p := from(id, phone, lid, map[string]any{"from_me": true, "from": "me" + address.PhoneSuffix, "name": nil, "source": "api"})
 	for key, value := range more {
 		p[key] = value
 	}

@@ -6,13 +6,14 @@ import (
 	"slices"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
 // Messages returns up to limit messages of one chat, newest first. See Addresses for names. next is the cursor of the next page, or "" if
 // this one is the last. Any other page is short only if its messages are very large.
 func (r Reader) Messages(
-	ctx context.Context, c ownership.Cliente, names []string, from string, limit int,
+	ctx context.Context, c ownership.Cliente, names address.Chat, from string, limit int,
 ) (list []json.RawMessage, next string, err error) {
 	before, err := ParseCursor(from)
 	if err != nil {
@@ -51,7 +52,7 @@ func (r Reader) Messages(
 
 // Message returns the message with an ID, or nil if there is none. If names isn't empty, the message must be in that chat; see Addresses.
 // If several messages have the ID, the account's own wins, otherwise the oldest, so nobody can replace a message by reusing its ID.
-func (r Reader) Message(ctx context.Context, c ownership.Cliente, id string, names []string) (json.RawMessage, error) {
+func (r Reader) Message(ctx context.Context, c ownership.Cliente, id string, names address.Chat) (json.RawMessage, error) {
 	found, err := r.Log.MessagesWithID(ctx, c, id)
 	if err != nil {
 		return nil, err

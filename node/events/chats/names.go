@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
@@ -26,7 +27,7 @@ func (r Reader) nameSenders(ctx context.Context, c ownership.Cliente, entries ma
 	senders, err := r.Log.ContactsAt(ctx, c, slices.Collect(maps.Keys(bySender)))
 	for _, sender := range senders {
 		name, _ := json.Marshal(nilIfEmpty(sender.PushName)) // never fails for a string
-		for _, e := range slices.Concat(bySender[sender.Phone+phoneSuffix], bySender[sender.LID]) {
+		for _, e := range slices.Concat(bySender[sender.Phone+address.PhoneSuffix], bySender[sender.LID]) {
 			// A text can't imitate the field, because its quotes are escaped.
 			e.payload = bytes.Replace(e.payload, []byte(`"name":null`), append([]byte(`"name":`), name...), 1)
 		}

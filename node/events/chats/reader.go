@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
@@ -37,6 +38,8 @@ type Log interface {
 	LinkedNumber(ctx context.Context, c ownership.Cliente) (string, error)
 	// ContactsAt returns those of the people with these JIDs whose name the account knows.
 	ContactsAt(ctx context.Context, c ownership.Cliente, jids []string) ([]account.KnownContact, error)
+	// KnownPairs returns the pairs of phone number and LID that the account knows for these JIDs.
+	KnownPairs(ctx context.Context, c ownership.Cliente, jids []string) (address.Pairs, error)
 	// People returns what the account knows about each of the given phone numbers (digits) and LIDs (JIDs), in that
 	// order.
 	People(ctx context.Context, c ownership.Cliente, phones, lids []string) ([]account.Person, error)
@@ -45,54 +48,38 @@ type Log interface {
 // Reader reads chats. It sees only indexed events, so callers run Log.CatchUp first.
 type Reader struct{ Log Log }
 
-// JID suffixes.
-const (
-	groupSuffix = "@g.us"
-	lidSuffix   = "@lid"
-	phoneSuffix = "@s.whatsapp.net"
-)
-
-func isGroup(chat string) bool { return strings.HasSuffix(chat, groupSuffix) }
-
-// Addresses returns the JIDs under which the index may have a chat. names holds the JIDs that may identify the chat: the one that the
-// caller gave, and that of the number's other national form.
-func (r Reader) Addresses(ctx context.Context, c ownership.Cliente, names []string) ([]string, error) {
-	return r.AddressesOfAll(ctx, c, [][]string{names})
+// Addresses returns the JIDs under which the index may have the chat that a caller has named.
+func (r Reader) Addresses(ctx context.Context, c ownership.Cliente, named address.Chat) (address.Chat, error) {
+	return r.AddressesOfAll(ctx, c, []address.Chat{named})
 }
 
 // AddressesOfAll is like Addresses for several chats, and returns their JIDs in one list.
-func (r Reader) AddressesOfAll(ctx context.Context, c ownership.Cliente, chats [][]string) ([]string, error) {
-	lists, err := r.AddressesOfEach(ctx, c, chats)
-	return slices.Concat(lists...), err
+func (r Reader) AddressesOfAll(ctx context.Context, c ownership.Cliente, named []address.Chat) ([]string, error) {
+	chats, err := r.AddressesOfEach(ctx, c, named)
+	return slices.Concat(chats...), err
 }
 
-// AddressesOfEach is like Addresses for several chats, and returns a list for each.
-func (r Reader) AddressesOfEach(ctx context.Context, c ownership.Cliente, chats [][]string) ([][]string, error) {
-	people, err := r.people(ctx, c, slices.Concat(chats...))
+// AddressesOfEach is like Addresses for several chats.
+func (r Reader) AddressesOfEach(ctx context.Context, c ownership.Cliente, named []address.Chat) ([]address.Chat, error) {
+	pairs, err := r.Log.KnownPairs(ctx, c, slices.Concat(named...))
 	if err != nil {
 		return nil, err
 	}
 
-	lists := make([][]string, len(chats))
-	for i, names := range chats {
-		for _, name := range names {
-			lists[i] = append(lists[i], name)
-			if other := otherAddress(name, people[name]); other != "" {
-				lists[i] = append(lists[i], other)
-				break // WhatsApp knows this form of the number; a later one may belong to another person
-			}
-		}
+	chats := make([]address.Chat, len(named))
+	for i, chat := range named {
+		chats[i] = chat.Exact(pairs)
 	}
-	return lists, nil
+	return chats, nil
 }
 
 // people returns what the account knows about those JIDs that name a person.
 func (r Reader) people(ctx context.Context, c ownership.Cliente, jids []string) (map[string]account.Person, error) {
 	var phones, lids []string
 	for _, jid := range jids {
-		if phone, ok := strings.CutSuffix(jid, phoneSuffix); ok {
+		if phone, ok := strings.CutSuffix(jid, address.PhoneSuffix); ok {
 			phones = append(phones, phone)
-		} else if strings.HasSuffix(jid, lidSuffix) {
+		} else if address.IsLID(jid) {
 			lids = append(lids, jid)
 		}
 	}
@@ -103,7 +90,7 @@ func (r Reader) people(ctx context.Context, c ownership.Cliente, jids []string) 
 	people := make(map[string]account.Person, len(list))
 	for i, p := range list {
 		if i < len(phones) {
-			people[p.Phone+phoneSuffix] = p
+			people[p.Phone+address.PhoneSuffix] = p
 		} else {
 			people[p.LID] = p
 		}
@@ -117,7 +104,7 @@ func otherAddress(jid string, p account.Person) string {
 	case p.Phone == "" || p.LID == "":
 		return ""
 	case jid == p.LID:
-		return p.Phone + phoneSuffix
+		return p.Phone + address.PhoneSuffix
 	}
 	return p.LID
 }

@@ -2,9 +2,9 @@ package chats
 
 import (
 	"slices"
-	"strings"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 )
 
 // changesOf returns the edits, deletions, reactions and votes of message m, in their order. related holds other events with its ID.
@@ -40,20 +40,20 @@ func (e *entry) mayPrecede(m *entry) bool {
 func (e *entry) targets(m *entry) bool {
 	author := e.RefersTo.Sender
 	switch {
-	case e.event == account.EventEdited, e.event == account.EventRevoked && !isGroup(e.Chat):
+	case e.event == account.EventEdited, e.event == account.EventRevoked && !address.IsGroup(e.Chat):
 		return e.sameAuthor(m) // only the author may make these changes
 	case author == "":
 		return true
 	case author == e.From, !e.FromMe && e.LID != nil && author == *e.LID:
 		return e.sameAuthor(m)
-	case !isGroup(e.Chat):
+	case !address.IsGroup(e.Chat):
 		return !e.sameAuthor(m)
 	case m.FromMe:
 		return author == m.From
-	case author == e.Own+phoneSuffix:
+	case author == e.Own+address.PhoneSuffix:
 		return false
-	case strings.HasSuffix(author, phoneSuffix):
-		return m.Phone == nil || author == *m.Phone+phoneSuffix // the number may have become known after the message
+	case address.IsPhone(author):
+		return m.Phone == nil || author == *m.Phone+address.PhoneSuffix // the number may have become known after the message
 	}
 	return m.LID == nil || author == *m.LID
 }

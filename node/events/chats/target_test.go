@@ -4,9 +4,10 @@ import (
 	"testing"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 )
 
-const ana, bea, me = "111" + phoneSuffix, "222" + phoneSuffix, "me" + phoneSuffix
+const ana, bea, me = "111" + address.PhoneSuffix, "222" + address.PhoneSuffix, "me" + address.PhoneSuffix
 
 // change returns the fields of a change to a message of a chat.
 func change(chat, id, author string, more ...any) map[string]any {

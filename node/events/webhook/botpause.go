@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 )
 
 // skips reports whether the ordered lane passes over an event.
@@ -29,7 +30,7 @@ func (w *worker) isBotPaused(h *hook, e *account.Event) (paused bool, err error)
 	}
 
 	err = w.withStoreSlot(func() error {
-		ends, err := w.botPauses.PauseEnds(w.ctx, w.backlog.owner.hold.Cliente(), [][]string{s.addresses()})
+		ends, err := w.botPauses.PauseEnds(w.ctx, w.backlog.owner.hold.Cliente(), []address.Chat{s.addresses()})
 		paused = err == nil && ends[0].After(time.Now())
 		return err
 	})

@@ -3,17 +3,17 @@ package webhook
 import (
 	"encoding/json"
 	"reflect"
-	"slices"
-	"strings"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/cloudapi"
 )
 
 // hook is an immutable copy of a webhook. A changed webhook gets a new hook.
 type hook struct {
 	account.Webhook
+	ignored        ignoreList
 	since          time.Time // when this node began to deliver to its URL
 	activeVersion  int       // Dispatcher.version that activated it
 	redriveVersion int       // Dispatcher.version that last redrove its dead letters
@@ -53,13 +53,7 @@ func subjectOf(e *account.Event) (s subject) {
 	return s
 }
 
-// addresses returns the JIDs of the subject's chat.
-func (s *subject) addresses() []string {
-	if s.IsGroup || s.LID == "" {
-		return []string{s.Chat}
-	}
-	return []string{s.Chat, s.LID}
-}
+func (s *subject) addresses() address.Chat { return address.InEvent(s.Chat, "", s.LID) }
 
 // ignores reports whether the webhook's settings exclude the event.
 func (h *hook) ignores(e *account.Event) bool {
@@ -71,7 +65,7 @@ func (h *hook) ignores(e *account.Event) bool {
 	if h.UnlessBotPaused && s.BotPausedUntil != "" || h.collects(e) && s.History {
 		return true
 	}
-	return s.Chat != "" && slices.ContainsFunc(h.Ignore, func(suffix string) bool { return strings.HasSuffix(s.Chat, suffix) })
+	return s.Chat != "" && h.ignored.has(s.addresses())
 }
 
 // collects reports whether the webhook gets events like this one in bursts.
@@ -85,7 +79,7 @@ func (h *hook) version() int { return max(h.activeVersion, h.redriveVersion) }
 // newHook returns the hook for a new or changed webhook. old is its previous hook, or nil. A webhook that was already active keeps its
 // versions; a newly active one gets the given version.
 func newHook(w account.Webhook, old *hook, version int) *hook {
-	h := &hook{Webhook: w, activeVersion: version, redriveVersion: version, since: time.Now()}
+	h := &hook{Webhook: w, ignored: parseIgnoreList(w.Ignore), activeVersion: version, redriveVersion: version, since: time.Now()}
 	if old != nil && old.active() {
 		h.activeVersion = old.activeVersion
 		if w.URL == old.URL {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
@@ -67,5 +68,5 @@ type DeliveryStore interface {
 // BotPauses reads where the bots of an account are paused.
 type BotPauses interface {
 	// PauseEnds returns the end of the latest pause in each chat, or the zero time. A chat is given by its JIDs.
-	PauseEnds(ctx context.Context, c ownership.Cliente, chats [][]string) ([]time.Time, error)
+	PauseEnds(ctx context.Context, c ownership.Cliente, chats []address.Chat) ([]time.Time, error)
 }

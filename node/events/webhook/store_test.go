@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
@@ -213,7 +214,7 @@ func (s *fakeStore) Save(
 	return nil
 }
 
-func (s *fakeStore) PauseEnds(_ context.Context, _ ownership.Cliente, chats [][]string) ([]time.Time, error) {
+func (s *fakeStore) PauseEnds(_ context.Context, _ ownership.Cliente, chats []address.Chat) ([]time.Time, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return []time.Time{s.botPauses[chats[0][0]]}, s.err

@@ -6,11 +6,11 @@ package botpauses
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"go.mau.fi/util/dbutil"
 
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
@@ -30,20 +30,20 @@ func NewStore(db *database.Client, directory *contacts.Directory) *Store {
 }
 
 // PauseEnds returns the end of the latest pause in each chat, which may have passed. It is zero for a chat without one.
-func (s *Store) PauseEnds(ctx context.Context, c ownership.Cliente, chats [][]string) ([]time.Time, error) {
+func (s *Store) PauseEnds(ctx context.Context, c ownership.Cliente, chats []address.Chat) ([]time.Time, error) {
 	ends, err := s.pauseEnds(ctx, c, chats)
 	return ends, s.db.WrapError(err)
 }
 
-func (s *Store) pauseEnds(ctx context.Context, c ownership.Cliente, chats [][]string) ([]time.Time, error) {
+func (s *Store) pauseEnds(ctx context.Context, c ownership.Cliente, chats []address.Chat) ([]time.Time, error) {
 	ends := make([]time.Time, len(chats))
 	people, err := s.contacts.IdentifyAll(ctx, c, chats)
 	if err != nil {
 		return ends, err
 	}
-	addresses := make([][]string, len(chats))
-	for i := range chats {
-		addresses[i] = addressesOf(chats[i], people[i].Phones, people[i].LIDs)
+	jids := []string{}
+	for _, p := range people {
+		jids = append(jids, p.Chat...)
 	}
 
 	type pause struct {
@@ -51,38 +51,19 @@ func (s *Store) pauseEnds(ctx context.Context, c ownership.Cliente, chats [][]st
 		end  int64
 	}
 	rows, err := s.db.Query(database.Typed(ctx), "SELECT chat, ends_at FROM bot_pauses WHERE cliente = $1 AND chat = ANY ($2::text[])",
-		int64(c), append([]string{}, slices.Concat(addresses...)...))
+		int64(c), jids)
 	pauses, err := dbutil.ConvertRowFn[pause](func(row dbutil.Scannable) (p pause, err error) {
 		return p, row.Scan(&p.chat, &p.end)
 	}).NewRowIter(rows, err).AsList()
 
 	for i := range chats {
 		for _, p := range pauses {
-			if end := database.FromMicros(p.end); slices.Contains(addresses[i], p.chat) && end.After(ends[i]) {
+			if end := database.FromMicros(p.end); people[i].Has(p.chat) && end.After(ends[i]) {
 				ends[i] = end
 			}
 		}
 	}
 	return ends, err
-}
-
-// addressesOf returns the JIDs of a person with these numbers and LIDs, or chat if it isn't a person's.
-func addressesOf(chat, phones, lids []string) (jids []string) {
-	for _, phone := range phones {
-		if phone != "" {
-			jids = append(jids, phone+"@s.whatsapp.net")
-		}
-	}
-	for _, lid := range lids {
-		if lid != "" {
-			jids = append(jids, lid+"@lid")
-		}
-	}
-
-	if jids == nil {
-		return chat
-	}
-	return jids
 }
 
 // List holds the pauses of one account, for its owner.
@@ -98,15 +79,15 @@ func NewList(guard *fence.Guard, store *Store, set *settings.Cache) *List {
 }
 
 // BotPauseEnd is like Store.PauseEnds for one chat.
-func (l *List) BotPauseEnd(ctx context.Context, chat []string) (time.Time, error) {
+func (l *List) BotPauseEnd(ctx context.Context, chat address.Chat) (time.Time, error) {
 	return fence.Read(ctx, l.guard, func(ctx context.Context) (time.Time, error) {
-		ends, err := l.store.pauseEnds(ctx, l.guard.Hold.Cliente(), [][]string{chat})
+		ends, err := l.store.pauseEnds(ctx, l.guard.Hold.Cliente(), []address.Chat{chat})
 		return ends[0], err
 	})
 }
 
 // SetBotPause replaces the pause of a chat, and sets HasBotPauses. A zero end deletes the pause.
-func (l *List) SetBotPause(ctx context.Context, chat []string, end time.Time) error {
+func (l *List) SetBotPause(ctx context.Context, chat address.Chat, end time.Time) error {
 	db := l.guard.DB
 	c := l.guard.Hold.Cliente()
 	if !end.IsZero() {
@@ -123,12 +104,12 @@ func (l *List) SetBotPause(ctx context.Context, chat []string, end time.Time) er
 		}
 
 		_, err = db.Exec(database.Typed(ctx), "DELETE FROM bot_pauses WHERE cliente = $1 AND chat = ANY ($2::text[])",
-			int64(c), addressesOf(chat, p.Phones, p.LIDs))
+			int64(c), []string(p.Chat))
 		if err != nil || end.IsZero() {
 			return err
 		}
 
-		for _, jid := range addressesOf(chat, []string{p.Phone}, []string{p.LID}) {
+		for _, jid := range p.Likeliest() {
 			_, err := db.Exec(ctx, "INSERT INTO bot_pauses (cliente, chat, ends_at) VALUES ($1, $2, $3)", int64(c), jid, database.Micros(end))
 			if err != nil {
 				return err

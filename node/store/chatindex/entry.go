@@ -4,9 +4,9 @@ import (
 	"context"
 	_ "embed"
 	"encoding/json"
-	"strings"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 )
@@ -72,13 +72,7 @@ func EntryOf(event string, payload []byte) *Entry {
 			return nil
 		}
 	}
-	switch {
-	case strings.HasSuffix(p.Chat, "@g.us"), strings.HasSuffix(p.Chat, "@broadcast"): // the person is only the sender
-	case p.LID != "":
-		p.Chat = p.LID
-	case p.Phone != "":
-		p.Chat = p.Phone + "@s.whatsapp.net"
-	}
+	p.Chat = address.InEvent(p.Chat, p.Phone, p.LID).IndexKey()
 
 	isAnswer := (kind == Outgoing || p.FromMe) && !p.Broadcast && !p.Origin.IsUnattended()
 	return &Entry{

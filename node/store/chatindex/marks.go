@@ -11,6 +11,7 @@ import (
 	"go.mau.fi/util/dbutil"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 )
@@ -109,14 +110,14 @@ func (w *Writer) MarkAllRead(ctx context.Context) error {
 
 // MarkImportedUnread marks the last n incoming messages of a chat, up to an imported one from the time last, as unread. It does nothing
 // if the account has read or written a later message.
-func (w *Writer) MarkImportedUnread(ctx context.Context, chat []string, last time.Time, n int) error {
+func (w *Writer) MarkImportedUnread(ctx context.Context, chat address.Chat, last time.Time, n int) error {
 	_, err := w.guard.ExecChecked(ctx, markImportedUnreadSQL, safeKeys(chat), database.Micros(last), int64(n))
 	return err
 }
 
 // UnreadMessages returns the latest messages of a chat that need a read receipt, oldest first. Unlike the chat's unread count, it
 // includes those that the account has answered.
-func (w *Writer) UnreadMessages(ctx context.Context, chat []string) ([]account.UnreadMessage, error) {
+func (w *Writer) UnreadMessages(ctx context.Context, chat address.Chat) ([]account.UnreadMessage, error) {
 	if err := w.catchUp(ctx); err != nil {
 		return nil, err
 	}

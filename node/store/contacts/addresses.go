@@ -4,41 +4,43 @@ import (
 	"context"
 	"slices"
 
-	"go.mau.fi/util/dbutil"
 	"go.mau.fi/whatsmeow/types"
 
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
 )
 
-// BothAddresses returns the given JIDs without their device part, followed by the LID and phone number of each person
-// whose pair the account knows.
-func (d *Directory) BothAddresses(ctx context.Context, c ownership.Cliente, jids []string) ([]string, error) {
-	var all, lids, pns []string
-	for _, jid := range jids {
-		lid, pn, _ := SplitAddresses(jid, "")
-		if lid != nil {
-			lids = append(lids, lid.(string))
-		}
-		if pn != nil {
-			pns = append(pns, pn.(string))
-		}
-		all = append(all, PlainJID(jid))
+// KnownPairs returns the pairs of phone number and LID that the account knows for these JIDs. It makes no query if none names a person.
+func (d *Directory) KnownPairs(ctx context.Context, c ownership.Cliente, jids []string) (address.Pairs, error) {
+	if !slices.ContainsFunc(jids, address.IsPhone) && !slices.ContainsFunc(jids, address.IsLID) {
+		return nil, nil
 	}
-	if len(lids)+len(pns) == 0 {
-		return all, nil
-	}
+
 	device, err := d.DeviceJID(ctx, c)
 	if err != nil {
-		return nil, err
+		return nil, d.db.WrapError(err)
 	}
-	rows, err := d.db.Query(database.Typed(ctx), knownPairsSQL, int64(c), device, pns, lids)
-	more, err := dbutil.ConvertRowFn[[]string](func(row dbutil.Scannable) ([]string, error) {
-		var lid, pn string
-		err := row.Scan(&lid, &pn)
-		return []string{lid + "@" + types.HiddenUserServer, pn + "@" + types.DefaultUserServer}, err
-	}).NewRowIter(rows, err).AsList()
-	return slices.Concat(all, slices.Concat(more...)), err
+	return d.pairsOf(ctx, c, device, jids)
+}
+
+func (d *Directory) pairsOf(ctx context.Context, c ownership.Cliente, device string, jids address.Chat) (address.Pairs, error) {
+	rows, err := d.queryPairs(ctx, knownPairsSQL, int64(c), device, jids.Phones(), jids.LIDs())
+
+	pairs := make(address.Pairs, 2*len(rows))
+	for _, row := range rows {
+		lid := address.LID(row[0])
+		phone := address.Phone(row[1])
+		pairs[lid] = phone
+		pairs[phone] = lid
+	}
+	return pairs, err
+}
+
+// Addresses returns a chat's JIDs without their device part, followed by the counterparts that the account knows.
+func (d *Directory) Addresses(ctx context.Context, c ownership.Cliente, chat address.Chat) (address.Chat, error) {
+	p, err := d.Identify(ctx, c, chat)
+	return p.Chat, err
 }
 
 // PlainJID returns a JID without its device part, the form used in the table files.
@@ -46,9 +48,9 @@ func PlainJID(text string) string {
 	lid, pn, other := SplitAddresses(text, "")
 	switch {
 	case lid != nil:
-		return lid.(string) + "@" + types.HiddenUserServer
+		return lid.(string) + address.LIDSuffix
 	case pn != nil:
-		return pn.(string) + "@" + types.DefaultUserServer
+		return pn.(string) + address.PhoneSuffix
 	}
 	return other.(string)
 }

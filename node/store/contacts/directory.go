@@ -9,10 +9,13 @@ import (
 	"slices"
 	"strings"
 
+	"go.mau.fi/util/exslices"
+
 	"go.mau.fi/util/dbutil"
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
 )
@@ -97,12 +100,13 @@ func (d *Directory) ContactsAt(ctx context.Context, c ownership.Cliente, jids []
 	if err != nil {
 		return nil, d.db.WrapError(err)
 	}
-	addresses, err := d.BothAddresses(ctx, c, jids)
+	jids = exslices.CastFunc(jids, PlainJID)
+	pairs, err := d.pairsOf(ctx, c, device, jids)
 	if err != nil {
-		return nil, d.db.WrapError(err)
+		return nil, err
 	}
 
-	rows, err := d.contactRows(ctx, contactsAtSQL, device, addresses)
+	rows, err := d.contactRows(ctx, contactsAtSQL, device, slices.AppendSeq(jids, maps.Keys(pairs)))
 	if err != nil {
 		return nil, err
 	}
@@ -130,7 +134,7 @@ func (d *Directory) mergeRows(
 	}
 	other, addresses := make(map[string]string, 2*len(pairs)), make([]string, 0, 2*len(pairs))
 	for _, pair := range pairs {
-		lid, pn := pair[0]+"@"+types.HiddenUserServer, pair[1]+"@"+types.DefaultUserServer
+		lid, pn := pair[0]+address.LIDSuffix, pair[1]+address.PhoneSuffix
 		other[lid], other[pn], addresses = pn, lid, append(addresses, lid, pn)
 	}
 	others, err := d.contactRows(ctx, contactsAtSQL, device, addresses)
@@ -183,22 +187,14 @@ func (d *Directory) People(ctx context.Context, c ownership.Cliente, phones, lid
 	if err != nil {
 		return nil, d.db.WrapError(err)
 	}
-	users := make([]string, len(lids))
-	for i, lid := range lids {
-		users[i], _, _ = strings.Cut(lid, "@")
-	}
-	pairs, err := d.queryPairs(ctx, knownPairsSQL, int64(c), device, append([]string{}, phones...), users)
+	other, err := d.pairsOf(ctx, c, device, append(exslices.CastFunc(phones, address.Phone), lids...))
 	if err != nil {
 		return nil, err
 	}
-	other := make(map[string]string, 2*len(pairs)) // maps each address to its counterpart
-	for _, pair := range pairs {
-		lid, pn := pair[0]+"@"+types.HiddenUserServer, pair[1]+"@"+types.DefaultUserServer
-		other[lid], other[pn] = pn, lid
-	}
+
 	people := make([]account.Person, 0, len(phones)+len(lids))
 	for _, phone := range phones {
-		people = append(people, account.Person{Phone: phone, LID: other[phone+"@"+types.DefaultUserServer]})
+		people = append(people, account.Person{Phone: phone, LID: other[phone+address.PhoneSuffix]})
 	}
 	for _, lid := range lids {
 		phone, _, _ := strings.Cut(other[lid], "@")
@@ -206,7 +202,7 @@ func (d *Directory) People(ctx context.Context, c ownership.Cliente, phones, lid
 	}
 	jids := make([]string, 0, 2*len(people))
 	for _, p := range people {
-		jids = append(jids, p.Phone+"@"+types.DefaultUserServer, p.LID)
+		jids = append(jids, p.Phone+address.PhoneSuffix, p.LID)
 	}
 
 	rows, err := d.contactRows(ctx, contactsAtSQL, device, jids)
@@ -217,7 +213,7 @@ func (d *Directory) People(ctx context.Context, c ownership.Cliente, phones, lid
 
 	for i := range people {
 		p := &people[i]
-		pn := byAddress[p.Phone+"@"+types.DefaultUserServer]
+		pn := byAddress[p.Phone+address.PhoneSuffix]
 		lid := byAddress[p.LID]
 		p.Name = cmp.Or(pn.name, pn.business, pn.push, lid.name, lid.business, lid.push)
 		p.PushName = cmp.Or(pn.push, lid.push)

@@ -4,9 +4,8 @@ import (
 	"context"
 	"strings"
 
-	"go.mau.fi/whatsmeow/types"
-
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
@@ -26,8 +25,6 @@ const (
 		) AS m WHERE m.lid IS NOT NULL AND ` + isKnown + `
 			AND NOT EXISTS (SELECT 1 FROM known_numbers k WHERE k.cliente = $1::bigint AND k.lid = m.lid AND k.pn = m.pn)
 		ORDER BY m.their_jid LIMIT $4`
-	// pairSQL reads the pairs of LID $3 and phone numbers $4 that account $1 with device $2 knows.
-	pairSQL = "SELECT m.lid, m.pn FROM whatsmeow_lid_map m WHERE (m.lid = $3::text OR m.pn = ANY ($4::text[])) AND " + isKnown
 )
 
 // A cursor of Pairs is one of these prefixes, followed by the last LID or, once the disclosed pairs are exhausted, the
@@ -55,7 +52,7 @@ func (d *Directory) Pairs(
 		return nil, "", d.db.WrapError(err)
 	}
 	if after != "" {
-		after += "@" + types.DefaultUserServer
+		after += address.PhoneSuffix
 	}
 	legacy, err := d.people(ctx, legacyPairsSQL, int64(c), device, after, limit-len(list))
 	if list = append(list, legacy...); len(list) == limit {
@@ -68,37 +65,17 @@ func lastOf(list []account.PersonID) (last account.PersonID) {
 	if len(list) > 0 {
 		last = list[len(list)-1]
 	}
-	last.LID = strings.TrimSuffix(last.LID, "@"+types.HiddenUserServer)
+	last.LID = strings.TrimSuffix(last.LID, address.LIDSuffix)
 	return last
 }
 
-// Pair returns the pair of phone number and LID for the first of these JIDs whose pair the account knows. ok is false
-// if there is none.
-func (d *Directory) Pair(ctx context.Context, c ownership.Cliente, jids []string) (p account.PersonID, ok bool, err error) {
-	device, err := d.DeviceJID(ctx, c)
-	if err != nil {
-		return p, false, d.db.WrapError(err)
+// Pair returns the phone number and the LID of a person. ok is false unless the account knows both.
+func (d *Directory) Pair(ctx context.Context, c ownership.Cliente, chat address.Chat) (_ account.PersonID, ok bool, err error) {
+	p, err := d.Identify(ctx, c, chat)
+	if err != nil || p.Phone == "" || p.LID == "" {
+		return account.PersonID{}, false, err
 	}
-	lid, phones := "", []string{}
-	for _, jid := range jids {
-		if user, server, _ := strings.Cut(jid, "@"); server == types.HiddenUserServer {
-			lid = user
-		} else {
-			phones = append(phones, user)
-		}
-	}
-	found, err := d.people(ctx, pairSQL, int64(c), device, lid, phones)
-	if err != nil {
-		return p, false, err
-	}
-	for _, jid := range jids {
-		for _, pair := range found {
-			if pair.LID == jid || pair.Phone+"@"+types.DefaultUserServer == jid {
-				return pair, true, nil
-			}
-		}
-	}
-	return p, false, nil
+	return account.PersonID{Phone: p.Phone, LID: address.LID(p.LID)}, true, nil
 }
 
 // people runs a query whose rows are a LID and a phone number.
@@ -106,7 +83,7 @@ func (d *Directory) people(ctx context.Context, query string, args ...any) ([]ac
 	rows, err := d.queryPairs(ctx, query, args...)
 	list := make([]account.PersonID, len(rows))
 	for i, row := range rows {
-		list[i] = account.PersonID{LID: row[0] + "@" + types.HiddenUserServer, Phone: row[1]}
+		list[i] = account.PersonID{LID: row[0] + address.LIDSuffix, Phone: row[1]}
 	}
 	return list, err
 }
@@ -136,6 +113,6 @@ func (d *Directory) ScanPairs(
 		if err != nil || len(legacy) < limit {
 			return err
 		}
-		after = lastOf(legacy).Phone + "@" + types.DefaultUserServer
+		after = lastOf(legacy).Phone + address.PhoneSuffix
 	}
 }

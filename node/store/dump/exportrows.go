@@ -6,9 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"go.mau.fi/whatsmeow/types"
-
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/importexport"
 	"session-manager/node/store/device"
 )
@@ -108,7 +107,7 @@ func (ex *Exporter) readPairs(ctx context.Context, m importexport.Move, t import
 	putPeople := func(people []account.PersonID) error {
 		rows := importexport.Rows{Table: t.Name, Columns: t.Columns}
 		for _, person := range people {
-			rows.Values = append(rows.Values, []any{strings.TrimSuffix(person.LID, "@"+types.HiddenUserServer), person.Phone})
+			rows.Values = append(rows.Values, []any{strings.TrimSuffix(person.LID, address.LIDSuffix), person.Phone})
 		}
 		if len(people) == 0 {
 			return nil

@@ -115,7 +115,7 @@ func (s *Store) files(ctx context.Context, c ownership.Cliente, id string, peopl
 		if len(filter.want) == 0 || filter.want[0] == "" {
 			continue
 		}
-		all, err := s.contacts.BothAddresses(ctx, c, filter.want)
+		all, err := s.contacts.Addresses(ctx, c, filter.want)
 		if err != nil {
 			return nil, err
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 )
@@ -14,7 +15,7 @@ import (
 
 // OldestMessages returns up to limit messages of a chat, which has these addresses, oldest first. If firstID isn't empty, they start at the
 // message with that ID, and there are none if the chat lacks it. The error is account.ErrIndexing while older events are being indexed.
-func (r *MessageReader) OldestMessages(ctx context.Context, chat []string, firstID string, limit int) ([]account.PlacedEvent, error) {
+func (r *MessageReader) OldestMessages(ctx context.Context, chat address.Chat, firstID string, limit int) ([]account.PlacedEvent, error) {
 	var places []account.Place
 	events, err := r.readIndexed(ctx, func(ctx context.Context) ([]account.Event, bool, error) {
 		complete, err := r.store.index.CatchUp(ctx, r.guard.Hold.Cliente())
@@ -36,7 +37,7 @@ func (r *MessageReader) OldestMessages(ctx context.Context, chat []string, first
 	return list, err
 }
 
-func (r *MessageReader) oldestPlaces(ctx context.Context, chat []string, firstID string, limit int) ([]account.Place, error) {
+func (r *MessageReader) oldestPlaces(ctx context.Context, chat address.Chat, firstID string, limit int) ([]account.Place, error) {
 	c := r.guard.Hold.Cliente()
 	var first account.Place
 	if firstID != "" {
@@ -77,7 +78,7 @@ func (r *MessageReader) readableAt(ctx context.Context, places []account.Place) 
 const maxUnreadable = 50
 
 // LastMessage returns the sequence number of the newest readable message of a chat, which has these addresses, or 0 if there is none.
-func (r *MessageReader) LastMessage(ctx context.Context, chat []string) (int64, error) {
+func (r *MessageReader) LastMessage(ctx context.Context, chat address.Chat) (int64, error) {
 	return fence.Read(ctx, r.guard, func(ctx context.Context) (int64, error) {
 		var places []account.Place
 		for _, address := range chat {

@@ -92,7 +92,7 @@ func (s *Store) Message(ctx context.Context, c ownership.Cliente, id, sender str
 }
 
 func (s *Store) messagesFrom(ctx context.Context, c ownership.Cliente, id, sender string) ([]account.Event, error) {
-	people, err := s.contacts.BothAddresses(ctx, c, []string{sender})
+	people, err := s.contacts.Addresses(ctx, c, []string{sender})
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 )
@@ -90,7 +91,7 @@ func (qs *Questions) EndQuestion(ctx context.Context, chat ...string) error {
 }
 
 // mayHaveQuestion reports whether a chat may have a stored question.
-func (qs *Questions) mayHaveQuestion(chat []string) bool {
+func (qs *Questions) mayHaveQuestion(chat address.Chat) bool {
 	qs.mu.Lock()
 	defer qs.mu.Unlock()
 	for _, address := range chat {

@@ -11,6 +11,7 @@ import (
 	"go.mau.fi/util/dbutil"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
@@ -61,7 +62,7 @@ func (n *Counter) NewChats(ctx context.Context, now time.Time) (startedAt []time
 }
 
 // HasNewChat reports whether the chat with a person is one of those that NewChats counts.
-func (n *Counter) HasNewChat(ctx context.Context, jids []string, now time.Time) (bool, error) {
+func (n *Counter) HasNewChat(ctx context.Context, jids address.Chat, now time.Time) (bool, error) {
 	return fence.Read(ctx, n.guard, func(ctx context.Context) (bool, error) {
 		_, stored, err := n.find(ctx, jids)
 		return slices.ContainsFunc(stored, func(c chat) bool { return c.startedAt > windowStart(now) }), err
@@ -69,7 +70,7 @@ func (n *Counter) HasNewChat(ctx context.Context, jids []string, now time.Time) 
 }
 
 // PutNewChat records that the account has started a chat with a person. If that chat already counts, it keeps its time.
-func (n *Counter) PutNewChat(ctx context.Context, jids []string, now time.Time) error {
+func (n *Counter) PutNewChat(ctx context.Context, jids address.Chat, now time.Time) error {
 	return n.guard.Transact(ctx, func(ctx context.Context) error {
 		p, deleted, err := n.take(ctx, jids)
 		if err != nil || p.IsEmpty() {
@@ -90,14 +91,14 @@ func (n *Counter) PutNewChat(ctx context.Context, jids []string, now time.Time) 
 }
 
 // DeleteNewChat stops counting the chat with a person.
-func (n *Counter) DeleteNewChat(ctx context.Context, jids []string) error {
+func (n *Counter) DeleteNewChat(ctx context.Context, jids address.Chat) error {
 	_, _, err := n.take(ctx, jids)
 	return err
 }
 
 // take deletes a person's rows and returns them. The account's rows stay locked until the end of the caller's transaction, if there is
 // one, so that concurrent calls under different addresses don't add a row each.
-func (n *Counter) take(ctx context.Context, jids []string) (p contacts.Person, deleted []chat, err error) {
+func (n *Counter) take(ctx context.Context, jids address.Chat) (p contacts.Person, deleted []chat, err error) {
 	db, cliente := n.guard.DB, n.guard.Hold.Cliente()
 	err = n.guard.Transact(ctx, func(ctx context.Context) (err error) {
 		if err := settings.Lock(ctx, db, cliente); err != nil {
@@ -118,12 +119,12 @@ func (n *Counter) take(ctx context.Context, jids []string) (p contacts.Person, d
 }
 
 // find returns the person with these addresses, and the rows that match any address of theirs.
-func (n *Counter) find(ctx context.Context, jids []string) (contacts.Person, []chat, error) {
+func (n *Counter) find(ctx context.Context, jids address.Chat) (contacts.Person, []chat, error) {
 	p, err := n.contacts.Identify(ctx, n.guard.Hold.Cliente(), jids)
 	if err != nil || p.IsEmpty() {
 		return p, nil, err
 	}
-	rows, err := n.guard.DB.Query(database.Typed(ctx), matchesSQL, int64(n.guard.Hold.Cliente()), n.hashAll(p.Phones), n.hashAll(p.LIDs))
+	rows, err := n.guard.DB.Query(database.Typed(ctx), matchesSQL, int64(n.guard.Hold.Cliente()), n.hashAll(p.Phones()), n.hashAll(p.LIDs()))
 	stored, err := dbutil.ConvertRowFn[chat](func(row dbutil.Scannable) (c chat, err error) {
 		err = row.Scan(&c.phone, &c.otherPhone, &c.lid, &c.startedAt)
 		return c, err

@@ -3,6 +3,7 @@ package newchats
 import (
 	"context"
 
+	"session-manager/node/address"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/fence"
 )
@@ -25,7 +26,7 @@ const hasWrittenSQL = `SELECT EXISTS (SELECT 1 FROM (SELECT '' AS mark UNION ALL
 
 // HasWritten reports whether the account's log has an incoming private message from a person, readable or not. Messages in groups don't
 // count, nor do those to a previous number.
-func (n *Counter) HasWritten(ctx context.Context, jids []string) (bool, error) {
+func (n *Counter) HasWritten(ctx context.Context, jids address.Chat) (bool, error) {
 	return fence.Read(ctx, n.guard, func(ctx context.Context) (found bool, err error) {
 		c := n.guard.Hold.Cliente()
 		p, err := n.contacts.Identify(ctx, c, jids)
@@ -33,10 +34,10 @@ func (n *Counter) HasWritten(ctx context.Context, jids []string) (bool, error) {
 			return false, err
 		}
 		var ranges [][2]string // see hasWrittenSQL
-		for _, lid := range p.LIDs {
-			ranges = append(ranges, [2]string{lid + "@lid", lid + "@lie"})
+		for _, lid := range p.LIDs() {
+			ranges = append(ranges, [2]string{lid + address.LIDSuffix, lid + "@lie"})
 		}
-		for _, phone := range p.Phones {
+		for _, phone := range p.Phones() {
 			ranges = append(ranges, [2]string{phone + "@pn", phone + "@po"})
 		}
 		for _, r := range ranges {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/store/contacts"
 )
 
@@ -41,7 +42,10 @@ func merge(added entry, stored []entry) (merged entry, replaced []entry) {
 
 // matches reports whether the entry has one of a person's addresses, as matchesSQL does.
 func (e *entry) matches(p *contacts.Person) bool {
-	return slices.Contains(p.Phones, e.Phone) || slices.Contains(p.Phones, e.otherPhone) || slices.Contains(p.LIDs, e.LID)
+	return slices.ContainsFunc(p.Chat, func(jid string) bool {
+		user := address.User(jid)
+		return (user == e.Phone || user == e.otherPhone) && address.IsPhone(jid) || user == e.LID && address.IsLID(jid)
+	})
 }
 
 // agreesWith reports whether one entry can hold the addresses of both.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
@@ -20,19 +21,19 @@ const lastLiveSQL = `SELECT happened_at, created_at, payload FROM events e WHERE
 	AND position > $3::bigint ORDER BY position DESC, sequence DESC LIMIT 1) AND ` + contacts.OfLinkedNumber
 
 // LastLiveMessage returns the last live message of the person with these addresses. It is zero if none arrived within account.ReplyWindow.
-func (s *Store) LastLiveMessage(ctx context.Context, c ownership.Cliente, jids []string) (account.LiveMessage, error) {
+func (s *Store) LastLiveMessage(ctx context.Context, c ownership.Cliente, jids address.Chat) (account.LiveMessage, error) {
 	last, err := s.lastLiveMessage(ctx, c, jids)
 	return last, s.db.WrapError(err)
 }
 
 // LastLiveMessage is like Store.LastLiveMessage, for the account's owner.
-func (l *List) LastLiveMessage(ctx context.Context, jids []string) (account.LiveMessage, error) {
+func (l *List) LastLiveMessage(ctx context.Context, jids address.Chat) (account.LiveMessage, error) {
 	return fence.Read(ctx, l.guard, func(ctx context.Context) (account.LiveMessage, error) {
 		return l.store.lastLiveMessage(ctx, l.guard.Hold.Cliente(), jids)
 	})
 }
 
-func (s *Store) lastLiveMessage(ctx context.Context, c ownership.Cliente, jids []string) (last account.LiveMessage, _ error) {
+func (s *Store) lastLiveMessage(ctx context.Context, c ownership.Cliente, jids address.Chat) (last account.LiveMessage, _ error) {
 	since := database.Micros(time.Now().Add(-account.ReplyWindow))
 	for _, jid := range jids {
 		var written, stored int64

@@ -1,11 +1,13 @@
 package optouts
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
@@ -26,7 +28,7 @@ func NewList(guard *fence.Guard, store *Store, set *settings.Cache) *List {
 }
 
 // OptOut returns a person's oldest entry. It runs no query if the cached settings show that the list is empty.
-func (l *List) OptOut(ctx context.Context, jids []string) (_ account.OptOut, found bool, err error) {
+func (l *List) OptOut(ctx context.Context, jids address.Chat) (_ account.OptOut, found bool, err error) {
 	if !l.settings.MayHaveOptOuts() {
 		return account.OptOut{}, false, nil
 	}
@@ -42,7 +44,7 @@ func (l *List) OptOut(ctx context.Context, jids []string) (_ account.OptOut, fou
 
 // PutOptOut adds a person to the list, and returns their entry. An existing entry keeps its source and time, and gets the addresses that
 // it lacked. Entries that turn out to be the same person become one.
-func (l *List) PutOptOut(ctx context.Context, jids []string, source account.OptOutSource) (account.OptOut, error) {
+func (l *List) PutOptOut(ctx context.Context, jids address.Chat, source account.OptOutSource) (account.OptOut, error) {
 	l.settings.MarkOptOuts() // before the write, which may commit even if it returns an error
 	var merged entry
 	err := l.change(ctx, jids, func(p contacts.Person, stored []entry) (put *entry, deleted []entry) {
@@ -61,11 +63,11 @@ func (l *List) PutOptOut(ctx context.Context, jids []string, source account.OptO
 	return merged.OptOut, nil
 }
 
-// ImportOptOuts adds those people who aren't listed yet. For each person it returns the new entry, or the zero value.
-func (l *List) ImportOptOuts(ctx context.Context, addresses [][]string) ([]account.OptOut, error) {
+// ImportOptOuts adds those people who aren't listed yet, and returns each person's entry.
+func (l *List) ImportOptOuts(ctx context.Context, addresses []address.Chat) ([]account.ImportedOptOut, error) {
 	l.settings.MarkOptOuts() // as in PutOptOut
 	c := l.guard.Hold.Cliente()
-	added := make([]account.OptOut, len(addresses))
+	imported := make([]account.ImportedOptOut, len(addresses))
 
 	err := l.guard.Transact(ctx, func(ctx context.Context) error {
 		if err := settings.Lock(ctx, l.guard.DB, c); err != nil {
@@ -76,24 +78,27 @@ func (l *List) ImportOptOuts(ctx context.Context, addresses [][]string) ([]accou
 			return err
 		}
 
-		clear(added)
+		clear(imported)
 		before := len(listed)
 		now := database.FromMicros(database.Micros(time.Now()))
 		for i, p := range people {
-			if !p.IsEmpty() && firstMatch(listed, &p) == nil {
+			if e := firstMatch(listed, &p); e != nil {
+				imported[i].OptOut = e.OptOut
+				imported[i].LID = cmp.Or(e.LID, p.LID)
+			} else if !p.IsEmpty() {
 				e := newEntry(p, account.OptOutByAPI, now)
-				added[i] = e.OptOut
+				imported[i] = account.ImportedOptOut{OptOut: e.OptOut, IsNew: true}
 				listed = append(listed, e)
 			}
 		}
 		return l.insert(ctx, listed[before:]...)
 	})
-	return added, err
+	return imported, err
 }
 
 // KeepAddresses copies the pair that the account knows for a listed person into their entry, so that the entry still matches both
 // addresses once the pair is deleted. It does nothing if the person isn't listed.
-func (l *List) KeepAddresses(ctx context.Context, jids []string) error {
+func (l *List) KeepAddresses(ctx context.Context, jids address.Chat) error {
 	if !l.settings.MayHaveOptOuts() {
 		return nil
 	}
@@ -107,7 +112,7 @@ func (l *List) KeepAddresses(ctx context.Context, jids []string) error {
 }
 
 // DeleteOptOut deletes all entries that match a person.
-func (l *List) DeleteOptOut(ctx context.Context, jids []string) error {
+func (l *List) DeleteOptOut(ctx context.Context, jids address.Chat) error {
 	return l.change(ctx, jids, func(_ contacts.Person, stored []entry) (put *entry, deleted []entry) { return nil, stored })
 }
 
@@ -117,7 +122,7 @@ func newEntry(p contacts.Person, source account.OptOutSource, at time.Time) entr
 
 // change reads a person's entries while the list is locked, deletes those that decide returns, and stores put unless it is nil. decide
 // may be called more than once.
-func (l *List) change(ctx context.Context, jids []string, decide func(contacts.Person, []entry) (put *entry, deleted []entry)) error {
+func (l *List) change(ctx context.Context, jids address.Chat, decide func(contacts.Person, []entry) (put *entry, deleted []entry)) error {
 	db, c := l.guard.DB, l.guard.Hold.Cliente()
 	return l.guard.Transact(ctx, func(ctx context.Context) error {
 		if err := settings.Lock(ctx, db, c); err != nil {

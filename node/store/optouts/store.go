@@ -8,7 +8,7 @@ import (
 	"go.mau.fi/util/dbutil"
 
 	"session-manager/node/account"
-	"session-manager/node/lib/numberform"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
@@ -21,7 +21,13 @@ const (
 	// matchesSQL reads the entries of account $1 with one of the phone numbers $2 or LIDs $3, oldest first. Each part of the union has
 	// its own index.
 	matchesSQL = selectEntries + "phone = ANY ($2::text[])\nUNION " + selectEntries + "other_phone = ANY ($2::text[])\nUNION " +
-		selectEntries + "lid = ANY ($3::text[])\nORDER BY created_at, phone, lid"
+		selectEntries + "lid = ANY ($3::text[])\nUNION " + formerLIDsSQL + "\nORDER BY created_at, phone, lid"
+	// formerLIDsSQL reads the entries that have only a LID, which has had one of the phone numbers $2. The number keeps its opt-out when it
+	// registers anew.
+	formerLIDsSQL = `SELECT phone, pn AS other_phone, lid, source, created_at FROM (
+			SELECT o.*, (SELECT k.pn FROM known_numbers k WHERE k.cliente = o.cliente AND k.lid = o.lid) AS pn
+			FROM opt_outs o WHERE o.cliente = $1 AND o.phone = ''
+		) AS hidden WHERE pn = ANY ($2::text[])`
 )
 
 // Store reads the opt-out list of any account.
@@ -56,23 +62,20 @@ func (s *Store) OptOuts(
 
 // addLIDs completes the entries whose pair the account has learned since they were stored. find matches them in the same way.
 func (s *Store) addLIDs(ctx context.Context, c ownership.Cliente, list []account.OptOut) error {
-	var phones []string // both national forms for each entry
-	for _, e := range list {
-		phones = append(phones, e.Phone, numberform.Other(e.Phone))
-	}
-	people, err := s.contacts.People(ctx, c, phones, nil)
-	if err != nil {
-		return err
+	chats := make([]address.Chat, len(list))
+	for i, e := range list {
+		chats[i] = address.Of(address.Phone(e.Phone)).WithForms()
 	}
 
+	people, err := s.contacts.IdentifyAll(ctx, c, chats)
 	for i, e := range list {
-		list[i].LID = strings.TrimSuffix(cmp.Or(e.LID, people[2*i].LID, people[2*i+1].LID), "@lid")
+		list[i].LID = cmp.Or(e.LID, people[i].LID)
 	}
-	return nil
+	return err
 }
 
 // Entries returns the oldest entry of each person, given their addresses. It is zero for a person who isn't listed.
-func (s *Store) Entries(ctx context.Context, c ownership.Cliente, addresses [][]string) ([]account.OptOut, error) {
+func (s *Store) Entries(ctx context.Context, c ownership.Cliente, addresses []address.Chat) ([]account.OptOut, error) {
 	list := make([]account.OptOut, len(addresses))
 	hasEntries, err := s.db.Exists(ctx, "SELECT 1 FROM settings WHERE cliente = $1 AND has_opt_outs", c)
 	if err != nil || !hasEntries {
@@ -100,18 +103,18 @@ func firstMatch(entries []entry, p *contacts.Person) *entry {
 }
 
 // find returns the person with these addresses, and the entries that match any address of theirs, oldest first.
-func (s *Store) find(ctx context.Context, c ownership.Cliente, jids []string) (contacts.Person, []entry, error) {
-	people, entries, err := s.findAll(ctx, c, [][]string{jids})
+func (s *Store) find(ctx context.Context, c ownership.Cliente, jids address.Chat) (contacts.Person, []entry, error) {
+	people, entries, err := s.findAll(ctx, c, []address.Chat{jids})
 	return people[0], entries, err
 }
 
 // findAll is like find for several people, and returns their entries in one list.
-func (s *Store) findAll(ctx context.Context, c ownership.Cliente, addresses [][]string) ([]contacts.Person, []entry, error) {
+func (s *Store) findAll(ctx context.Context, c ownership.Cliente, addresses []address.Chat) ([]contacts.Person, []entry, error) {
 	people, err := s.contacts.IdentifyAll(ctx, c, addresses)
 	var phones, lids []string
 	for _, p := range people {
-		phones = append(phones, p.Phones...)
-		lids = append(lids, p.LIDs...)
+		phones = append(phones, p.Phones()...)
+		lids = append(lids, p.LIDs()...)
 	}
 	if err != nil || len(phones)+len(lids) == 0 {
 		return people, nil, err

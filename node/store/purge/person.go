@@ -9,6 +9,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/lib/numberform"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
@@ -43,15 +44,7 @@ var (
 // person holds both addresses of a person. An unknown address is the zero JID.
 type person struct{ lid, pn types.JID }
 
-// jids returns the known addresses.
-func (p person) jids() (jids []string) {
-	for _, jid := range []types.JID{p.lid, p.pn} {
-		if !jid.IsEmpty() {
-			jids = append(jids, jid.String())
-		}
-	}
-	return jids
-}
+func (p person) jids() address.Chat { return address.Of(p.lid.String(), p.pn.String()) }
 
 // ErasePerson deletes the messages, files, names and other data of a person, and removes the person from events about
 // others. jids are the addresses that the caller may mean: the first one with a known pair is used, or else the first.
@@ -61,7 +54,7 @@ func (p person) jids() (jids []string) {
 //
 // Each transaction deletes one batch, so a long log doesn't block other writers. After an interruption, another call
 // deletes the rest. Eraser.Run then wipes a SQLite file in the background.
-func (a *Account) ErasePerson(ctx context.Context, jids []string, onFile func(message []byte)) error {
+func (a *Account) ErasePerson(ctx context.Context, jids address.Chat, onFile func(message []byte)) error {
 	p, err := fence.Read(ctx, a.guard, func(ctx context.Context) (person, error) {
 		known, err := a.eraser.contacts.Identify(ctx, a.guard.Hold.Cliente(), jids)
 		return personOf(known), err
@@ -79,10 +72,8 @@ func (a *Account) ErasePerson(ctx context.Context, jids []string, onFile func(me
 	if err := a.parts.OptOuts.KeepAddresses(ctx, p.jids()); err != nil {
 		return err
 	}
-	all, otherForm := slices.Concat(jids, p.jids()), numberform.Other(p.pn.User)
-	if otherForm != "" {
-		all = append(all, types.NewJID(otherForm, types.DefaultUserServer).String())
-	}
+	all := address.Of(slices.Concat(jids, p.jids())...).WithForms()
+	otherForm := numberform.Other(p.pn.User)
 	if err := a.parts.Outbox.EraseChats(ctx, all); err != nil { // before the events, because an item that fails adds one
 		return err
 	}
@@ -113,6 +104,9 @@ func (a *Account) ErasePerson(ctx context.Context, jids []string, onFile func(me
 		p.lid.String(), p.pn.String()); err != nil {
 		return err
 	}
+	if err := a.eraseOtherForm(ctx, device, address.Phone(otherForm)); err != nil {
+		return err
+	}
 	if err := a.redactSubjects(ctx, redacted); err != nil {
 		return err
 	}
@@ -122,6 +116,24 @@ func (a *Account) ErasePerson(ctx context.Context, jids []string, onFile func(me
 
 	defer a.eraser.wake()
 	return a.erasePairOf(ctx, p)
+}
+
+// eraseOtherForm deletes the rows that a caller or an agent has stored under the other national form of a person's number. jid may be empty.
+// A form with a LID of its own is another person's.
+func (a *Account) eraseOtherForm(ctx context.Context, device, jid string) error {
+	c := a.guard.Hold.Cliente()
+	other, err := fence.Read(ctx, a.guard, func(ctx context.Context) (contacts.Person, error) {
+		return a.eraser.contacts.Identify(ctx, c, address.Of(jid))
+	})
+	if err != nil || other.IsEmpty() || other.LID != "" {
+		return err
+	}
+
+	defer a.parts.Container.EvictPerson(jid, jid)
+	if err := a.eraseAll(ctx, erasePersonOfDevice, device, database.DeleteBatchSize, jid, jid); err != nil {
+		return err
+	}
+	return a.eraseAll(ctx, erasePersonOfAccount, int64(c), database.DeleteBatchSize, jid, jid)
 }
 
 // erasePairOf deletes the person's pair of addresses. It comes last, because a repeated call needs the pair to find the other data.

@@ -9,8 +9,9 @@ import (
 	"slices"
 	"strings"
 
+	"session-manager/node/address"
+
 	"go.mau.fi/whatsmeow/proto/waE2E"
-	"go.mau.fi/whatsmeow/types"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
@@ -25,11 +26,11 @@ type Person struct {
 func NewPerson(phone, lid string) Person {
 	p := Person{names: make(map[string]bool)}
 	if phone != "" {
-		p.names[phone], p.names[phone+"@"+types.DefaultUserServer] = true, true
+		p.names[phone], p.names[phone+address.PhoneSuffix] = true, true
 		p.digits = append(p.digits, phone)
 	}
 	if lid != "" {
-		p.names[lid+"@"+types.HiddenUserServer] = true
+		p.names[lid+address.LIDSuffix] = true
 		p.digits = append(p.digits, lid)
 	}
 	return p

@@ -4,11 +4,11 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 
 	"go.mau.fi/util/dbutil"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/node/store/chatindex"
 )
@@ -42,7 +42,7 @@ func (x *Index) Candidates(ctx context.Context, c ownership.Cliente, sequences [
 	}
 	list := make([]account.SearchCandidate, 0, len(sources))
 	add := func(event int64, m row) {
-		if m.chat != "" && !strings.HasSuffix(m.chat, "@broadcast") {
+		if m.chat != "" && !address.IsBroadcast(m.chat) {
 			place := account.Place{Position: m.position, Sequence: m.sequence}
 			list = append(list, account.SearchCandidate{Place: place, Event: event, Chat: m.chat})
 		}

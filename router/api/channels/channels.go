@@ -15,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/router/api"
 	"session-manager/router/call"
@@ -102,7 +103,7 @@ func (h *handler) List(ctx context.Context, req *call.Request, s account.Session
 	if resp, ok := h.api.Do(ctx, req, s, &list); !ok {
 		return resp
 	}
-	const suffix = "@newsletter"
+	const suffix = address.ChannelSuffix
 	remaining := slices.DeleteFunc(list.Channels, func(c account.Channel) bool { return cursor != "" && c.ID <= cursor+suffix })
 	page := struct {
 		Channels []channelBody `json:"channels"`

@@ -13,6 +13,7 @@ import (
 	"unicode/utf8"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/media/inspect"
 	"session-manager/router/api"
@@ -60,14 +61,14 @@ func (c *callback) tryQueue(ctx context.Context, failed []account.ChatwootMessag
 	var requests []account.OutboxRequest
 	var parts []account.ChatwootMessage
 	for i, m := range messages {
-		part := account.ChatwootMessage{Chat: jids[0], Conversation: c.Conversation.ID, ID: c.ID, Part: i, Attempt: 1}
+		part := account.ChatwootMessage{Chat: jids.JID(), Conversation: c.Conversation.ID, ID: c.ID, Part: i, Attempt: 1}
 		if at := slices.IndexFunc(failed, func(f account.ChatwootMessage) bool { return f.Part == i }); at >= 0 {
 			part.Attempt = failed[at].Attempt + 1
 		} else if failed != nil {
 			continue
 		}
 
-		m.To = jids[0]
+		m.To = jids.JID()
 		r := c.newRequest(m, fmt.Sprint("attempt ", part.Attempt), i)
 		if _, err := c.outbox.Prepare(ctx, c.api, c.cliente(), &r, jids); err != nil {
 			return err
@@ -94,7 +95,7 @@ func (c *callback) newRequest(m account.Message, purpose string, part int) accou
 
 // recipient returns the JIDs of the chat that the conversation belongs to. What the bridge has stored goes first, because agents can
 // edit a contact.
-func (c *callback) recipient(ctx context.Context) ([]string, error) {
+func (c *callback) recipient(ctx context.Context) (address.Chat, error) {
 	conversation := &c.Conversation
 	contact := &conversation.Meta.Contact
 	last, err := c.store.LastMessage(ctx, c.webhook, conversation.ID)
@@ -120,7 +121,7 @@ func (c *callback) recipient(ctx context.Context) ([]string, error) {
 	}
 
 	for _, to := range []string{lastChat, bySource, contact.Phone, identifier, byID} {
-		if jids, err := c.api.Chat(to); err == nil && !account.IsChannel(to) {
+		if jids, err := c.api.Chat(to); err == nil && !address.IsChannel(to) {
 			return jids, nil
 		}
 	}

@@ -4,13 +4,15 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"strings"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/codes"
+	"session-manager/node/lib/phonenumber"
 	"session-manager/node/ownership"
 	"session-manager/router/api"
 	"session-manager/router/call"
+	"session-manager/router/internal/jsonbody"
 	"session-manager/router/internal/rest"
 	"session-manager/router/keys"
 )
@@ -93,15 +95,16 @@ func (h *handler) Contacts(ctx context.Context, req *call.Request, s account.Ses
 
 // readCountry reads the default country for numbers without a country code. It returns "" if there is none.
 func readCountry(r *api.Fields) string {
-	const want = `a two-letter country code, such as "AR"`
-	country := api.Field[*string](r, "default_country", want)
-	if country == nil {
+	raw := r.Raw["default_country"]
+	if jsonbody.IsNull(raw) {
 		return ""
 	}
-	if len(*country) != 2 {
-		r.Fail("default_country must be %s", want)
+
+	country, ok := phonenumber.Country(jsonbody.Literal(raw))
+	if !ok {
+		r.Fail("%s", account.ErrInvalidCountry)
 	}
-	return strings.ToUpper(*country)
+	return country
 }
 
 // About handles GET /contacts/{number}/about.
@@ -159,7 +162,7 @@ func (h *handler) ForgetPerson(ctx context.Context, req *call.Request, s account
 
 // Picture handles GET /contacts/{number}/picture.
 func (h *handler) Picture(ctx context.Context, req *call.Request, s account.Session) call.Response {
-	if api.IsGroupJID(req.Arg("number")) {
+	if address.IsGroup(req.Arg("number")) {
 		return req.Reject(codes.InvalidRecipient, "This is a group; use /groups/{id}/picture")
 	}
 	return ProfilePicture(ctx, h.api, req, s, req.Arg("number"))

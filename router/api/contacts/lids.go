@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
@@ -23,7 +24,7 @@ func (h *handler) lidRoutes() []call.Action {
 // LIDStore holds an account's mapping between phone numbers and LIDs.
 type LIDStore interface {
 	// Pair returns the first person with one of these JIDs, if the account knows both addresses.
-	Pair(ctx context.Context, c ownership.Cliente, names []string) (p account.PersonID, ok bool, err error)
+	Pair(ctx context.Context, c ownership.Cliente, names address.Chat) (p account.PersonID, ok bool, err error)
 	// Pairs returns a page of mappings. from is "" for the first page, and otherwise the previous page's next.
 	Pairs(ctx context.Context, c ownership.Cliente, from string, limit int) (list []account.PersonID, next string, err error)
 }
@@ -43,7 +44,7 @@ var isPairCursor = regexp.MustCompile(`^([lp][0-9]{1,20})?$`)
 func (h *handler) LIDs(ctx context.Context, req *call.Request) call.Response {
 	if req.HasArg("phone") {
 		names, err := h.api.Chat(req.Arg("phone"))
-		if err != nil || !strings.HasSuffix(names[0], "@s.whatsapp.net") {
+		if err != nil || !address.IsPhone(names[0]) {
 			return req.Reject(codes.InvalidRecipient, "phone must be a number with its country code")
 		}
 		phone, _, _ := strings.Cut(names[0], "@")
@@ -73,17 +74,17 @@ func (h *handler) LIDs(ctx context.Context, req *call.Request) call.Response {
 func (h *handler) LID(ctx context.Context, req *call.Request) call.Response {
 	lid := req.Arg("lid")
 	if !strings.Contains(lid, "@") {
-		lid += "@lid"
+		lid += address.LIDSuffix
 	}
 	names, err := h.api.Chat(lid) // Chat ignores the case of the server part
-	if err != nil || !strings.HasSuffix(names[0], "@lid") {
+	if err != nil || !address.IsLID(names[0]) {
 		return req.Reject(codes.InvalidRecipient, "The path must end with a LID, such as /lids/123456789012345")
 	}
 	return h.pair(ctx, req, names, account.PersonID{LID: names[0]})
 }
 
 // pair responds with a person's mapping, or with fallback if the account doesn't know the other address.
-func (h *handler) pair(ctx context.Context, req *call.Request, names []string, fallback account.PersonID) call.Response {
+func (h *handler) pair(ctx context.Context, req *call.Request, names address.Chat, fallback account.PersonID) call.Response {
 	return h.readStores(ctx, req, func(stores Stores) (any, error) {
 		p, ok, err := stores.LIDs.Pair(ctx, req.Cliente, names)
 		if !ok {

@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/router/api"
 	"session-manager/router/call"
@@ -35,7 +36,7 @@ type Person struct {
 func PersonOf(p account.PersonID) Person {
 	b := Person{Phone: rest.OrNull(p.Phone), LID: rest.OrNull(p.LID), JID: p.LID}
 	if p.Phone != "" {
-		b.JID = p.Phone + "@s.whatsapp.net"
+		b.JID = p.Phone + address.PhoneSuffix
 	}
 	return b
 }

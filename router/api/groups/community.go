@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/router/api"
 	"session-manager/router/call"
@@ -25,7 +26,7 @@ func communityFields(r *api.Fields) (isCommunity bool, community string) {
 		return true, ""
 	}
 	community = r.Text("community")
-	if user, ok := strings.CutSuffix(community, groupServer); r.Raw["community"] != nil && (!ok || !groupCursor.MatchString(user)) {
+	if user, ok := strings.CutSuffix(community, address.GroupSuffix); r.Raw["community"] != nil && (!ok || !groupCursor.MatchString(user)) {
 		r.Fail("community must be a community's JID, such as 120363000000000001@g.us")
 	}
 	return false, community
@@ -55,7 +56,7 @@ func (h *handler) Subgroups(ctx context.Context, req *call.Request, s account.Se
 			continue
 		}
 		if len(subgroups) == page.Limit {
-			next = strings.TrimSuffix(subgroups[page.Limit-1].ID, groupServer)
+			next = strings.TrimSuffix(subgroups[page.Limit-1].ID, address.GroupSuffix)
 			break
 		}
 		body := subgroupBody{ID: g.ID, Subject: g.Subject, Announcements: g.Announcements}

@@ -5,15 +5,15 @@ import (
 	"net/http"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/codes"
-	"session-manager/router/api"
 	"session-manager/router/api/contacts"
 	"session-manager/router/call"
 )
 
 // GroupPicture handles GET /groups/{id}/picture.
 func (h *handler) GroupPicture(ctx context.Context, req *call.Request, s account.Session) call.Response {
-	if !api.IsGroupJID(req.Arg("id")) {
+	if !address.IsGroup(req.Arg("id")) {
 		return req.Reject(codes.InvalidRecipient, "The group ID must be a JID, such as 120363000000000001@g.us")
 	}
 	return contacts.ProfilePicture(ctx, h.api, req, s, req.Arg("id"))

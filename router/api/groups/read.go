@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/router/api/contacts"
 	"session-manager/router/call"
@@ -15,8 +16,7 @@ import (
 )
 
 const (
-	inviteURL   = "https://chat.whatsapp.com/"
-	groupServer = "@g.us"
+	inviteURL = "https://chat.whatsapp.com/"
 
 	// maxPageBytes ends a page early. 5,000 members fit, but 500 long descriptions could exceed the size limit between
 	// nodes.
@@ -52,7 +52,7 @@ func (h *handler) Groups(ctx context.Context, req *call.Request, s account.Sessi
 		Next     *string `json:"next_cursor"`
 		Complete bool    `json:"complete"`
 		AsOf     *string `json:"as_of"`
-	}{rest.OrNull(strings.TrimSuffix(list.Next, groupServer)), list.Complete, rest.TimeOrNull(list.AsOf)})
+	}{rest.OrNull(strings.TrimSuffix(list.Next, address.GroupSuffix)), list.Complete, rest.TimeOrNull(list.AsOf)})
 	resp.Body = append(append(body, "],"...), resp.Body[1:]...)
 	return resp
 }
@@ -77,7 +77,7 @@ func parseList(req *call.Request) (list account.ListGroups, problem string) {
 		if !groupCursor.MatchString(cursor) {
 			return list, "cursor must be the next_cursor of a previous response"
 		}
-		list.After = cursor + groupServer
+		list.After = cursor + address.GroupSuffix
 	}
 	return list, ""
 }

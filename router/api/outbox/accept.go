@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/router/api"
 	"session-manager/router/call"
@@ -28,7 +29,7 @@ func (h *handler) parseAndAdd(ctx context.Context, req *call.Request, stores Sto
 
 // add validates a request and stores its item.
 func (h *handler) add(ctx context.Context, req *call.Request, stores Stores, r *account.OutboxRequest) call.Response {
-	if account.IsChannel(r.Message.To) {
+	if address.IsChannel(r.Message.To) {
 		return req.Reject(codes.InvalidRecipient, "The outbox can't post to a channel; use POST /send")
 	}
 	jids, err := h.api.Chat(r.Message.To)

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/lib/contactcard"
 	"session-manager/node/media/convert"
@@ -67,7 +67,7 @@ func (h *handler) checkMessage(ctx context.Context, m *account.Message) error {
 
 func (h *handler) isPerson(text string) bool {
 	jids, err := h.api.Chat(text)
-	return err == nil && !api.IsGroupJID(jids[0])
+	return err == nil && !jids.IsGroup()
 }
 
 // checkCards checks the phone numbers and the vCards of a message of contacts.
@@ -79,7 +79,7 @@ func (h *handler) checkCards(entries []account.Card) error {
 			if cards = len(contactcard.Parse(c.VCard)); cards == 0 {
 				return errors.New("the first line of a vcard must be BEGIN:VCARD, followed by a line break")
 			}
-		} else if jids, err := h.api.Chat(c.Phone); err != nil || !strings.HasSuffix(jids[0], "@s.whatsapp.net") {
+		} else if jids, err := h.api.Chat(c.Phone); err != nil || !address.IsPhone(jids.JID()) {
 			return fmt.Errorf("%q is not a phone number with a country code", c.Phone)
 		}
 		total += cards

@@ -8,7 +8,6 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/batches"
-	"session-manager/router/api"
 	"session-manager/router/call"
 	"session-manager/router/internal/rest"
 )
@@ -57,8 +56,8 @@ func parseStates(req *call.Request) (states []account.OutboxState, err error) {
 // chatsOf returns the chats under which a recipient's items may be stored. An item keeps its chat when the account learns another address.
 func (h *handler) chatsOf(ctx context.Context, req *call.Request, stores Stores, to string) ([]string, error) {
 	jids, err := h.api.Chat(to)
-	if err != nil || api.IsGroupJID(jids[0]) {
+	if err != nil || jids.IsGroup() {
 		return jids, err
 	}
-	return stores.allAddresses(ctx, h.api, req.Cliente, jids)
+	return stores.allAddresses(ctx, req.Cliente, jids)
 }

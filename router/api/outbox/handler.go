@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/batches"
 	"session-manager/node/codes"
 	"session-manager/node/lib/fair"
@@ -54,8 +55,10 @@ type Reports interface {
 
 // AddressStore holds the pairs of phone numbers and LIDs that accounts know.
 type AddressStore interface {
-	// BothAddresses returns jids, followed by the other addresses of those people.
-	BothAddresses(ctx context.Context, c ownership.Cliente, jids []string) ([]string, error)
+	// Addresses returns a chat with the addresses that the account knows.
+	Addresses(ctx context.Context, c ownership.Cliente, jids address.Chat) (address.Chat, error)
+	// MayBeHidden reports whether one of the account's chats with a hidden number may be with one of these people.
+	MayBeHidden(ctx context.Context, c ownership.Cliente, people []address.Chat) (bool, error)
 }
 
 // Stores are the parts of the store that this package uses. All fields are nil while the node is starting.
@@ -98,7 +101,7 @@ func Routes(base *api.Handler, cfg Config) []call.Action {
 		{Name: "outbox", Route: "GET /outbox/{id}", Scope: keys.Read, Local: h.withStores(h.show)},
 		{Name: "outbox-cancel", Route: "DELETE /outbox/{id}", Scope: keys.Send, Local: h.withStores(h.cancel)},
 		{Name: "outbox-cancel", Route: "DELETE /outbox", Scope: keys.Send, Flags: call.Slow | call.Sweeping | call.TakesCountry,
-			Query: "tag to default_country", Local: h.withStores(h.cancelAll)},
+			Query: "tag to default_country", Local: h.withStores(h.cancelAll), Number: 98, Owner: identifyRecipient},
 
 		{Name: "batches", Route: "GET /batches", Scope: keys.Read, Flags: call.Expensive | call.Slow, Query: "limit cursor",
 			Local: h.withStores(h.listBatches)},

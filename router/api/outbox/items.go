@@ -124,7 +124,7 @@ func (h *handler) isVisible(req *call.Request, item *account.OutboxItem) bool {
 		return true
 	}
 	jids, err := h.api.Chat(item.To) // item.Chat is the same for both forms of a number
-	return err == nil && req.AllowsChat(jids[0])
+	return err == nil && req.AllowsChat(jids.JID())
 }
 
 // cancel handles DELETE /outbox/{id}.
@@ -145,28 +145,4 @@ func (h *handler) cancel(ctx context.Context, req *call.Request, stores Stores) 
 	body, err := h.describe(ctx, req, stores, &item)
 	h.logIncomplete(req, err)
 	return call.JSON(http.StatusOK, body)
-}
-
-// cancelAll handles DELETE /outbox.
-func (h *handler) cancelAll(ctx context.Context, req *call.Request, stores Stores) call.Response {
-	if req.Arg("tag") == "" && (req.HasArg("tag") || !req.HasArg("to")) {
-		return h.reject(req, rest.InvalidError("Exactly one tag is required, or a recipient in to; to cancel one item, use DELETE /outbox/{id}"))
-	}
-	filter, err := h.parseFilter(ctx, req, stores)
-	if err != nil {
-		return h.reject(req, err)
-	}
-
-	canceled, err := stores.Outbox.CancelAll(ctx, req.Cliente, filter.OutboxFilter)
-	if err != nil {
-		return h.rejectWrite(req, err, "repeat the request")
-	}
-	if canceled == 0 {
-		if err := h.checkExists(ctx, req); err != nil {
-			return h.reject(req, err)
-		}
-	}
-	return call.JSON(http.StatusOK, struct {
-		Canceled int `json:"canceled"`
-	}{canceled})
 }

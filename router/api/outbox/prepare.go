@@ -4,9 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"slices"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/events/chats"
 	"session-manager/node/ownership"
 	"session-manager/router/api"
@@ -15,10 +15,10 @@ import (
 // Prepare completes a request with what the store knows about its recipient, whom the caller has named by jids. It sets Chat, IsReply and
 // the author of a quoted message, so the request's hash must have been computed already. It returns all addresses of the recipient.
 func (s Stores) Prepare(
-	ctx context.Context, base *api.Handler, c ownership.Cliente, r *account.OutboxRequest, jids []string,
-) (_ []string, err error) {
-	if !api.IsGroupJID(jids[0]) {
-		if jids, err = s.allAddresses(ctx, base, c, jids); err != nil {
+	ctx context.Context, base *api.Handler, c ownership.Cliente, r *account.OutboxRequest, jids address.Chat,
+) (_ address.Chat, err error) {
+	if !jids.IsGroup() {
+		if jids, err = s.allAddresses(ctx, c, jids); err != nil {
 			return nil, err
 		}
 		if r.IsReply, err = s.isReply(ctx, c, r, jids); err != nil {
@@ -26,26 +26,20 @@ func (s Stores) Prepare(
 		}
 	}
 
-	r.Chat = account.ChatKey(jids)
+	r.Chat = jids.OutboxKey()
 	return jids, addQuotedAuthor(ctx, base, c, jids, r.Message.ReplyTo)
 }
 
-// allAddresses adds a person's other addresses to jids. The result is the same whether the caller named the person by LID or by number, so
-// that their items share a chat.
-func (s Stores) allAddresses(ctx context.Context, base *api.Handler, c ownership.Cliente, jids []string) ([]string, error) {
-	known, err := s.Addresses.BothAddresses(ctx, c, jids)
-	for _, jid := range known {
-		if !slices.Contains(jids, jid) {
-			forms, _ := base.Chat(jid) // the store knows only the national form that WhatsApp uses
-			jids = append(jids, forms...)
-		}
-	}
-	return jids, err
+// allAddresses adds a person's other addresses. The result is the same whether the caller named the person by LID or by number, so that
+// their items share a chat.
+func (s Stores) allAddresses(ctx context.Context, c ownership.Cliente, named address.Chat) (address.Chat, error) {
+	chat, err := s.Addresses.Addresses(ctx, c, named)
+	return chat.WithForms(), err
 }
 
 // addQuotedAuthor fills in the author of the message that an item replies to, because that message may expire before the item is due.
 // quoted may be nil.
-func addQuotedAuthor(ctx context.Context, base *api.Handler, c ownership.Cliente, chat []string, quoted *account.Reference) error {
+func addQuotedAuthor(ctx context.Context, base *api.Handler, c ownership.Cliente, chat address.Chat, quoted *account.Reference) error {
 	if quoted == nil || quoted.Sender != "" {
 		return nil
 	}
@@ -61,7 +55,7 @@ func addQuotedAuthor(ctx context.Context, base *api.Handler, c ownership.Cliente
 	if json.Unmarshal(stored, &message) != nil {
 		return nil
 	}
-	if jids, err := base.Chat(message.From); err == nil && !api.IsGroupJID(jids[0]) {
+	if jids, err := base.Chat(message.From); err == nil && !jids.IsGroup() {
 		quoted.Sender = message.From
 	}
 	return nil

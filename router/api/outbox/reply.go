@@ -4,11 +4,12 @@ import (
 	"context"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
 // isReply reports whether a request is a person's or a help desk's answer to a recent message from the recipient, who has these addresses.
-func (s Stores) isReply(ctx context.Context, c ownership.Cliente, r *account.OutboxRequest, jids []string) (bool, error) {
+func (s Stores) isReply(ctx context.Context, c ownership.Cliente, r *account.OutboxRequest, jids address.Chat) (bool, error) {
 	if r.Message.Origin != account.OriginPerson && r.Message.Origin != account.OriginAutomatic || r.Tag != "" {
 		return false, nil
 	}
@@ -19,8 +20,8 @@ func (s Stores) isReply(ctx context.Context, c ownership.Cliente, r *account.Out
 
 // isBlockedByOptOut reports whether the recipient's opt-out rejects a request. With reply_after_opt_out, the account's owner decides about
 // a reply when it leaves.
-func (s Stores) isBlockedByOptOut(ctx context.Context, c ownership.Cliente, r *account.OutboxRequest, jids []string) (bool, error) {
-	entries, err := s.OptOuts.Entries(ctx, c, [][]string{jids})
+func (s Stores) isBlockedByOptOut(ctx context.Context, c ownership.Cliente, r *account.OutboxRequest, jids address.Chat) (bool, error) {
+	entries, err := s.OptOuts.Entries(ctx, c, []address.Chat{jids})
 	switch {
 	case err != nil, entries[0] == account.OptOut{}:
 		return false, err

@@ -14,6 +14,7 @@ import (
 	"slices"
 	"time"
 
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/events/chats"
 	"session-manager/node/ownership"
@@ -26,7 +27,7 @@ type Guard struct {
 	// Next serves a request that the Guard has admitted.
 	Next func(req *call.Request) call.Response
 	// Chat returns the JID that a phone number or JID names, followed by that of the number's other national form.
-	Chat         func(text string) (jids []string, err error)
+	Chat         func(text string) (address.Chat, error)
 	ChatLog      func() chats.Log // returns nil while the node is starting
 	StoreTimeout time.Duration    // limit for reading the addresses of a key's chats
 	Log          *slog.Logger
@@ -63,7 +64,7 @@ func (g *Guard) addresses(ctx context.Context, c ownership.Cliente, granted []st
 	if log == nil {
 		return nil, rest.ErrStarting
 	}
-	names := make([][]string, len(granted))
+	names := make([]address.Chat, len(granted))
 	for i, jid := range granted {
 		var err error
 		if names[i], err = g.Chat(jid); err != nil { // a line of the key file that was edited by hand

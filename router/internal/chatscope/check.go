@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"session-manager/node/address"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
 	"session-manager/router/internal/rest"
@@ -15,8 +16,6 @@ import (
 
 // check returns an error if a request names a chat that its key doesn't cover.
 type check func(g *Guard, req *call.Request) error
-
-const phoneSuffix = "@s.whatsapp.net"
 
 // narrowed is the check of a route that names no chat, and whose handler keeps to call.Request.Chats.
 func narrowed(*Guard, *call.Request) error { return nil }
@@ -36,7 +35,7 @@ func inArg(name string) check {
 	return func(g *Guard, req *call.Request) error {
 		jid, err := g.checkChat(req, name, req.Arg(name))
 		if err == nil { // leave the handler neither a second value nor a spelling that it may read differently
-			req.Set(name, strings.TrimSuffix(jid, phoneSuffix))
+			req.Set(name, address.Short(jid))
 		}
 		return err
 	}
@@ -54,7 +53,7 @@ func (g *Guard) checkOutboxList(req *call.Request) error {
 func (g *Guard) checkLID(req *call.Request) error {
 	lid := req.Arg("lid")
 	if !strings.Contains(lid, "@") {
-		lid += "@lid"
+		lid += address.LIDSuffix
 	}
 	_, err := g.checkChat(req, "lid", lid)
 	return err
@@ -152,8 +151,8 @@ func (g *Guard) checkChat(req *call.Request, name, text string) (jid string, err
 	if err != nil {
 		return "", err
 	}
-	if !req.AllowsChat(jids[0]) {
-		return "", forbiddenError(fmt.Sprintf("%s is not one of them; GET /key lists them", strings.TrimSuffix(jids[0], phoneSuffix)))
+	if !req.AllowsChat(jids.JID()) {
+		return "", forbiddenError(fmt.Sprintf("%s is not one of them; GET /key lists them", address.Short(jids.JID())))
 	}
-	return jids[0], nil
+	return jids.JID(), nil
 }

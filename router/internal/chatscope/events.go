@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/rest"
@@ -140,7 +141,7 @@ type envelope struct {
 
 // chat returns the known JIDs of an event's chat.
 func (e *envelope) chat() []string {
-	person := []string{e.Payload.Phone + phoneSuffix, e.Payload.LID}
+	person := []string{e.Payload.Phone + address.PhoneSuffix, e.Payload.LID}
 	// The person counts only if it is the chat: in a group or a status update, it is the sender. The event may be the first to pair the two
 	// addresses.
 	isDirect := e.Payload.Chat != "" && slices.Contains(person, e.Payload.Chat)

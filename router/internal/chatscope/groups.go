@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"session-manager/node/address"
 	"session-manager/node/codes"
-	"session-manager/router/api"
 	"session-manager/router/call"
 	"session-manager/router/internal/rest"
 )
@@ -29,7 +29,7 @@ func (g *Guard) groups(req *call.Request) call.Response {
 	if err != nil {
 		return g.reject(req, err)
 	}
-	granted := slices.DeleteFunc(slices.Clone(req.Chats), func(jid string) bool { return !api.IsGroupJID(jid) })
+	granted := slices.DeleteFunc(slices.Clone(req.Chats), func(jid string) bool { return !address.IsGroup(jid) })
 	toOwner := *req
 	toOwner.Set("limit", ownerPageSize)
 	kept, lastID := []json.RawMessage{}, ""
@@ -51,7 +51,7 @@ func (g *Guard) groups(req *call.Request) call.Response {
 				continue
 			}
 			if len(kept) == limit {
-				next = new(strings.TrimSuffix(lastID, "@g.us"))
+				next = new(strings.TrimSuffix(lastID, address.GroupSuffix))
 				break
 			}
 			kept, lastID = append(kept, raw), group.ID

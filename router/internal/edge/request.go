@@ -186,6 +186,9 @@ func (s *Server) parameters(ctx *fasthttp.RequestCtx, req *call.Request, h *head
 	req.AddPathArgs(args)
 	if query := ctx.URI().QueryString(); len(query) > 0 {
 		for name, value := range ctx.QueryArgs().All() {
+			if call.IsCountry(string(name)) {
+				name = []byte(call.Country)
+			}
 			if !req.Action.HasParam(string(name)) {
 				if req.Action.Flags&(call.Contract|call.Cloud) != 0 {
 					continue // these routes ignore unknown parameters

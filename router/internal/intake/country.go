@@ -3,16 +3,16 @@ package intake
 import (
 	"bytes"
 	"encoding/json"
+	"maps"
 	"slices"
 	"strings"
 
+	"session-manager/node/address"
 	"session-manager/node/lib/phonenumber"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
 	"session-manager/router/internal/rest"
 )
-
-const countryField = "default_country"
 
 // resolveArg replaces the number in a request's path, or in its query parameter to, with the full number.
 func resolveArg(req *call.Request, body fields) {
@@ -27,7 +27,7 @@ func resolveArg(req *call.Request, body fields) {
 		if a.Name != name {
 			continue
 		}
-		number, err := rest.ResolveNumber(phonenumber.TrimFraction(a.Value), country)
+		number, err := resolve(req, phonenumber.TrimFraction(a.Value), country)
 		if err != nil {
 			req.RejectUnlessRetry(err.Error())
 		}
@@ -37,7 +37,7 @@ func resolveArg(req *call.Request, body fields) {
 
 // resolveRecipient replaces the field to of a message with the full number, and removes default_country.
 func resolveRecipient(req *call.Request) {
-	if !req.HasArg(countryField) && !bytes.Contains(req.Body, []byte(countryField)) {
+	if !req.HasArg(call.Country) && !bytes.Contains(req.Body, []byte("ountry")) && !bytes.Contains(req.Body, []byte("OUNTRY")) {
 		return
 	}
 	body, err := jsonbody.Object(req.Body)
@@ -46,11 +46,11 @@ func resolveRecipient(req *call.Request) {
 	}
 
 	to, _ := jsonbody.Text(body["to"])
-	if !req.HasArg(countryField) && isCallersOwnField(body, to) {
+	if !req.HasArg(call.Country) && (countryField(body) == "" || isCallersOwnField(body, to)) {
 		return
 	}
 
-	number, err := rest.ResolveNumber(to, takeCountry(req, body))
+	number, err := resolve(req, to, takeCountry(req, body))
 	if err != nil {
 		req.RejectUnlessRetry("to: " + err.Error())
 	} else if number != to {
@@ -64,22 +64,51 @@ func resolveRecipient(req *call.Request) {
 	req.Body = rewritten.Bytes()
 }
 
+// resolve returns the full number for a text. A national number doesn't show which of its two forms WhatsApp knows, so a key that is limited
+// to chats gets the form that it lists.
+func resolve(req *call.Request, text, country string) (string, error) {
+	number, err := rest.ResolveNumber(text, country)
+	if err != nil || number == text || req.Grant == nil {
+		return number, err
+	}
+
+	for _, jid := range address.Of(address.Phone(number)).WithForms() {
+		if slices.Contains(req.Grant.Chats, jid) {
+			return address.User(jid), nil
+		}
+	}
+	return number, nil
+}
+
+// countryField returns a body's spelling of default_country, or "" if it has no such field.
+func countryField(body fields) string {
+	if body[call.Country] != nil {
+		return call.Country
+	}
+	for _, name := range slices.Sorted(maps.Keys(body)) {
+		if call.IsCountry(name) {
+			return name
+		}
+	}
+	return ""
+}
+
 // isCallersOwnField reports whether a text has a default_country that is no country code, and that its recipient doesn't need.
 func isCallersOwnField(body fields, to string) bool {
-	_, isCountry := phonenumber.Country(jsonbody.Literal(body[countryField]))
+	_, isCountry := phonenumber.Country(jsonbody.Literal(body[countryField(body)]))
 	isText := jsonbody.IsNull(body["type"]) || jsonbody.Literal(body["type"]) == "text"
 	number, _ := phonenumber.Parse(to)
-	return isText && !isCountry && (strings.Contains(to, "@") || phonenumber.IsPossible(number))
+	return isText && !isCountry && (strings.Contains(to, "@") || phonenumber.HasPlus(to) || phonenumber.IsValid(number))
 }
 
 // takeCountry removes default_country from a request's query and fields, and returns it. The field takes precedence.
 func takeCountry(req *call.Request, body fields) string {
-	country := req.Arg(countryField)
-	if !jsonbody.IsEmpty(body[countryField]) {
-		country = jsonbody.Literal(body[countryField])
+	country := req.Arg(call.Country)
+	if name := countryField(body); name != "" && !jsonbody.IsEmpty(body[name]) {
+		country = jsonbody.Literal(body[name])
 	}
 
-	delete(body, countryField)
-	req.Args = slices.DeleteFunc(req.Args, func(a call.Arg) bool { return a.Name == countryField })
+	maps.DeleteFunc(body, func(name string, _ json.RawMessage) bool { return call.IsCountry(name) })
+	req.Args = slices.DeleteFunc(req.Args, func(a call.Arg) bool { return a.Name == call.Country })
 	return country
 }

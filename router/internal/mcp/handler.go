@@ -18,6 +18,7 @@ import (
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/lib/fair"
 	"session-manager/node/media/inspect"
@@ -31,7 +32,7 @@ import (
 type Config struct {
 	Version string
 	// Chat returns the JIDs that a phone number or JID may refer to.
-	Chat func(text string) (jids []string, err error)
+	Chat func(text string) (address.Chat, error)
 	// ChooseType returns the type that suits the file of a request to POST /send.
 	ChooseType func(ctx context.Context, req *call.Request) (inspect.Type, error)
 	// LastSequence returns the position at which an account's event log ends.

@@ -3,9 +3,10 @@ package mcp
 import (
 	"cmp"
 	"encoding/json"
-	"strings"
 	"time"
 	"unicode/utf8"
+
+	"session-manager/node/address"
 )
 
 // notice accompanies every result that has other people's words. JSON escapes those words, so they can't pose as another field.
@@ -18,9 +19,6 @@ const (
 	wholeText  = 1 << 17
 	// maxReactions limits the reactions shown, because a message in a large group can have thousands.
 	maxReactions = 20
-
-	phoneSuffix = "@s.whatsapp.net"
-	lidSuffix   = "@lid"
 )
 
 // storedMessage is a message as the API returns it, or the payload of its event.
@@ -154,14 +152,14 @@ func (c *toolCall) views(stored []storedMessage, limit int) []message {
 	list := make([]message, len(stored))
 	for i := range stored {
 		m := &stored[i]
-		if m.Phone == "" && strings.HasSuffix(m.Chat, lidSuffix) {
+		if m.Phone == "" && address.IsLID(m.Chat) {
 			m.Phone = c.phoneOf(m.Chat)
 		}
 		list[i] = m.view(limit)
 		c.addNames(&list[i], m)
 		// One person's messages arrive under a number and under a LID. A model would take those for two chats.
-		if list[i].Chat = m.Chat; m.Phone != "" && strings.HasSuffix(m.Chat, lidSuffix) {
-			list[i].Chat = m.Phone + phoneSuffix
+		if list[i].Chat = m.Chat; m.Phone != "" && address.IsLID(m.Chat) {
+			list[i].Chat = m.Phone + address.PhoneSuffix
 		}
 	}
 	return list

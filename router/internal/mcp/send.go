@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/lib/parse"
 	"session-manager/router/call"
@@ -55,8 +56,8 @@ func (c *toolCall) sendMessage(ctx context.Context) (any, error) {
 	if err := decode(resp, &got); err != nil {
 		return nil, err
 	}
-	if got.Phone != "" && strings.HasSuffix(got.Chat, lidSuffix) {
-		got.Chat = got.Phone + phoneSuffix
+	if got.Phone != "" && address.IsLID(got.Chat) {
+		got.Chat = got.Phone + address.PhoneSuffix
 	}
 	return struct {
 		Status      string `json:"status"`

@@ -6,12 +6,12 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
@@ -156,8 +156,8 @@ var errFull = errors.New("the result is full")
 
 // collector reads a stream of server-sent events, and keeps its messages.
 type collector struct {
-	chat       []string // JIDs of the only chat to keep; nil keeps all
-	onIncoming func()   // called at the first incoming message
+	chat       address.Chat // JIDs of the only chat to keep; nil keeps all
+	onIncoming func()       // called at the first incoming message
 
 	at          cursor // after the last event that was read completely
 	messages    []storedMessage
@@ -201,7 +201,6 @@ func (c *collector) add(data []byte) {
 	}
 }
 
-// isIn reports whether one of the JIDs names the message's chat. In a group, phone and lid are the sender's.
-func (m *storedMessage) isIn(jids []string) bool {
-	return slices.Contains(jids, m.Chat) || !m.IsGroup && (slices.Contains(jids, m.Phone+phoneSuffix) || slices.Contains(jids, m.LID))
+func (m *storedMessage) isIn(chat address.Chat) bool {
+	return chat.Is(address.InEvent(m.Chat, m.Phone, m.LID))
 }

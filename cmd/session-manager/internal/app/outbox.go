@@ -4,24 +4,24 @@ import (
 	"context"
 	"slices"
 
+	"session-manager/node/address"
 	"session-manager/node/batches"
 	"session-manager/node/outbox"
 	"session-manager/node/ownership"
-	"session-manager/node/session"
 	"session-manager/router/api"
 )
 
 // buildOutbox builds the scheduler that sends the outbox items of this node's accounts, and the reader of their results.
 func (a *app) buildOutbox() {
 	a.outbox = outbox.New(outbox.Config{
-		Store: a.store.Outbox, Describe: api.DescribeSendError, ParseChat: session.ParseChat, LastDirectSend: a.engine.LastDirectSend,
+		Store: a.store.Outbox, Describe: api.DescribeSendError, ParseChat: address.Parse, LastDirectSend: a.engine.LastDirectSend,
 		IsRevoked: func(ctx context.Context, key string) (bool, error) {
 			return a.apiKeys.IsRevoked(ctx, a.store.Keys, key)
 		},
 		TenantOf: a.apiKeys.TenantOf, Metrics: a.registry, Log: a.opts.Log,
 	})
 	a.batches = &batches.Reader{
-		Outbox: a.store.Outbox, Log: a.eventSource(), OptOuts: a.store.OptOuts, Settings: a.store.Settings, ParseChat: session.ParseChat,
+		Outbox: a.store.Outbox, Log: a.eventSource(), OptOuts: a.store.OptOuts, Settings: a.store.Settings, ParseChat: address.Parse,
 	}
 }
 

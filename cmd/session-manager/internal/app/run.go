@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
+	"session-manager/node/address"
 	"session-manager/node/cluster/liveness"
 	"session-manager/node/media/spool"
 	"session-manager/node/ownership"
@@ -118,7 +119,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		Converters:       o.Media.Converters,
 		PublicURL:        o.PublicURL,
 		DefaultCliente:   o.DefaultCliente,
-		MaxReconnections: session.MaxReconnections, Person: session.ParsePerson, Chat: session.ParseChat,
+		MaxReconnections: session.MaxReconnections, Person: session.ParsePerson, Chat: address.Parse,
 	})
 	if err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 )
 
 // identify prints whose the two accounts are, and returns an error unless both look like the operator's spare numbers.
@@ -45,7 +46,7 @@ func (r *run) identify(ctx context.Context) error {
 // checkAcquainted returns an error unless an account has a chat with the other one. --force doesn't skip it.
 func (r *run) checkAcquainted(ctx context.Context, s *side) error {
 	var page struct{ Chats []json.RawMessage }
-	jid := r.other(s).Phone + "@s.whatsapp.net"
+	jid := r.other(s).Phone + address.PhoneSuffix
 	if err := r.get(ctx, s, "/chats?q="+url.QueryEscape(jid), &page); err != nil {
 		return fmt.Errorf("account %d: %w", s.id, err)
 	}

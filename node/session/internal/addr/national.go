@@ -9,8 +9,8 @@ import (
 	"session-manager/node/lib/phonenumber"
 )
 
-// ParseNational is like ParseRecipient, but also accepts numbers of country without their country code. country is two
-// capital letters, or empty. Some digits are valid both with and without a country code. In that case the reading that
+// ParseNational is like ParseRecipient, but also accepts numbers of country without their country code. country may
+// be empty. Some digits are valid both with and without a country code. In that case the reading that
 // is valid in country wins, and foreign numbers need a + or 00.
 //
 // ParseNational never rejects a number because of a country's numbering plan, since WhatsApp accepts more than the
@@ -19,7 +19,8 @@ func ParseNational(text, country string) (types.JID, error) {
 	if country == "" {
 		return ParseRecipient(text)
 	}
-	if _, ok := phonenumber.Country(country); !ok {
+	country, ok := phonenumber.Country(country)
+	if !ok {
 		return types.JID{}, account.ErrInvalidCountry
 	}
 

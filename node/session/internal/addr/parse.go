@@ -1,73 +1,25 @@
 package addr
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/lib/numberform"
-	"session-manager/node/lib/phonenumber"
 )
 
-// errNotRecipient means that a text is not a recipient.
-var errNotRecipient = fmt.Errorf("%w: use a phone number with its country code, or a JID", account.ErrInvalidRecipient)
-
-// ParseRecipient parses a phone number with country code, in any common format, or the JID of a person
-// (@c.us, @s.whatsapp.net, @lid) or of a group (@g.us).
+// ParseRecipient is like address.Parse, but returns only the JID that the caller wrote.
 func ParseRecipient(text string) (types.JID, error) {
-	user, server, isJID := strings.Cut(text, "@")
-	server = strings.ToLower(phonenumber.StripInvisible(server))
-	if !isJID {
-		server = types.DefaultUserServer
-	}
-	switch server {
-	case types.LegacyUserServer:
-		server = types.DefaultUserServer
-		fallthrough
-	case types.DefaultUserServer:
-		var err error
-		if user, err = phonenumber.Parse(user); errors.Is(err, phonenumber.ErrTrunkPrefix) {
-			return types.JID{}, fmt.Errorf("%w: %q %w", errNotRecipient, text, err)
-		} else if err != nil {
-			return types.JID{}, fmt.Errorf("%w: %q", errNotRecipient, text)
-		}
-	case types.HiddenUserServer:
-		if user = phonenumber.StripInvisible(user); !phonenumber.IsDigits(user) || len(user) > 20 {
-			return types.JID{}, fmt.Errorf("%w: %q", errNotRecipient, text)
-		}
-	case types.GroupServer:
-		user = phonenumber.StripInvisible(user)
-		if !phonenumber.IsDigits(strings.Replace(user, "-", "", 1)) || len(user) > 40 {
-			return types.JID{}, fmt.Errorf("%w: %q", errNotRecipient, text)
-		}
-	case types.NewsletterServer:
-		return types.JID{}, fmt.Errorf("%w: %q is a channel, which this request doesn't support; see the routes under /channels",
-			account.ErrInvalidRecipient, text)
-	case types.BroadcastServer:
-		return types.JID{}, fmt.Errorf("%w: %q is not a chat; broadcast lists aren't supported, and POST /stories posts a status",
-			account.ErrInvalidRecipient, text)
-	default:
-		return types.JID{}, fmt.Errorf("%w: %q", errNotRecipient, text)
-	}
-	return types.NewJID(user, server), nil
+	chat, err := address.Parse(text)
+	user, server, _ := strings.Cut(chat.JID(), "@")
+	return types.NewJID(user, server), err
 }
 
-// ParseChat is like ParseRecipient, but returns all JIDs under which the event log may have the chat. For a phone
-// number that includes its other national form, because people type either one and WhatsApp knows only one.
-func ParseChat(text string) ([]string, error) {
-	jid, err := ParseRecipient(text)
-	if err != nil {
-		return nil, err
-	}
-	names := []string{jid.String()}
-	if other := numberform.Other(jid.User); other != "" && jid.Server == types.DefaultUserServer {
-		names = append(names, types.NewJID(other, types.DefaultUserServer).String())
-	}
-	return names, nil
-}
+// Named returns the chat that a caller may mean by a JID.
+func Named(jid types.JID) address.Chat { return address.Of(jid.String()).WithForms() }
 
 // Forms returns a phone number followed by its other national form, if it has one. It returns nil for any other JID.
 func Forms(number types.JID) []types.JID {

@@ -2,23 +2,10 @@ package addr
 
 import (
 	"errors"
-	"strings"
 	"testing"
 
 	"session-manager/node/account"
 )
-
-// A chat that is named by a number may be known by its other national form.
-func TestParseChat(t *testing.T) {
-	for text, want := range map[string]string{
-		"+54 9 11 0000-0001": "5491100000001@s.whatsapp.net 541100000001@s.whatsapp.net", "34600000001@c.us": "34600000001@s.whatsapp.net",
-		"5491100000001@lid": "5491100000001@lid", "120363@g.us": "120363@g.us", "Ana": "",
-	} {
-		if got, err := ParseChat(text); strings.Join(got, " ") != want || (err == nil) != (want != "") {
-			t.Errorf("%s: %s, %v", text, got, err)
-		}
-	}
-}
 
 func TestParseRecipient(t *testing.T) {
 	for text, want := range map[string]string{

@@ -8,6 +8,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/payload"
 )
 
@@ -113,12 +114,9 @@ func IsPublic(chat types.JID) bool {
 }
 
 // OfChat returns the JIDs under which a chat's data may be stored. A direct chat may have two.
-func OfChat(people payload.People, chat, alt types.JID) []string {
+func OfChat(people payload.People, chat, alt types.JID) address.Chat {
 	name, other := people.Chat(chat, alt)
-	if other.LID != nil && *other.LID != name {
-		return []string{name, *other.LID}
-	}
-	return []string{name}
+	return other.In(name)
 }
 
 // InReceipt returns r with the addresses of the account and of a chat filled in. alt is the chat's other address, if known.

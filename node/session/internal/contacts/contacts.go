@@ -5,6 +5,7 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
+	"session-manager/node/address"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/resolve"
 )
@@ -13,7 +14,7 @@ import (
 type PurgeStore interface {
 	// ErasePerson deletes the stored data of a person, identified by the first of these JIDs that WhatsApp knows. It
 	// calls file with the protobuf of each deleted message, or part of one, that may have a file.
-	ErasePerson(ctx context.Context, names []string, file func(message []byte)) error
+	ErasePerson(ctx context.Context, names address.Chat, file func(message []byte)) error
 }
 
 // Config holds the dependencies of a Service.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
@@ -16,7 +17,7 @@ const forgetTimeout = 15 * time.Second
 // ForgetPerson deletes the stored data of the person with these addresses. Concurrent calls for one person share the deletion. After
 // ownership.ErrUnknownOutcome the deletion continues until the session ends, and a repeated call reports whether it has
 // finished. The other errors are ErrInvalidRecipient and store and ownership errors.
-func (s *Service) ForgetPerson(ctx context.Context, names []string) error {
+func (s *Service) ForgetPerson(ctx context.Context, names address.Chat) error {
 	own := s.conn.Current()
 	for _, name := range names {
 		if user, _, _ := strings.Cut(name, "@"); "+"+user == own.Phone || user == own.LID {
@@ -36,7 +37,7 @@ func (s *Service) ForgetPerson(ctx context.Context, names []string) error {
 	}
 }
 
-func (s *Service) forget(names []string) error {
+func (s *Service) forget(names address.Chat) error {
 	err := s.purge.ErasePerson(s.conn.Context(), names, s.dropFile)
 	if err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/conn"
@@ -103,7 +104,7 @@ func (s *Service) queueInvitation(ctx context.Context, m account.Message, apiKey
 
 	m.Key = itemKey(m)
 	item, _, err := s.outbox.Accept(ctx, s.conn.Hold.Cliente(), account.OutboxRequest{
-		Message: m, Chat: account.ChatKey(addr.Strings(addresses)), ExpiresAt: m.Invitation.Expires, APIKey: apiKey,
+		Message: m, Chat: address.Chat(addr.Strings(addresses)).OutboxKey(), ExpiresAt: m.Invitation.Expires, APIKey: apiKey,
 	})
 	return item.ID, err
 }

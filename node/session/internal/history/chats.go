@@ -7,6 +7,7 @@ import (
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/types"
 
+	"session-manager/node/address"
 	"session-manager/node/session/internal/addr"
 )
 
@@ -14,7 +15,7 @@ import (
 type ChatStore interface {
 	// MarkImportedUnread marks the last n incoming messages of a chat, up to the one from the time last, as unread. It does nothing if
 	// the account has read a later message. A person's chat may have two JIDs.
-	MarkImportedUnread(ctx context.Context, chat []string, last time.Time, n int) error
+	MarkImportedUnread(ctx context.Context, chat address.Chat, last time.Time, n int) error
 }
 
 // ChatState is what the phone's list of chats shows of a chat.

@@ -12,6 +12,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/keyed"
@@ -103,7 +104,7 @@ func (r *Requester) checkTurn(ctx context.Context, id string) (latestID string, 
 
 // findAnchor returns the message from which the phone should go back, and its position. That is the message with the ID before, or the
 // chat's oldest one, or else the next one that the phone accepts. An anchor that is a whole page later would return nothing new.
-func (r *Requester) findAnchor(ctx context.Context, chat []string, before string) (*payload.Message, int64, error) {
+func (r *Requester) findAnchor(ctx context.Context, chat address.Chat, before string) (*payload.Message, int64, error) {
 	stored, err := r.log.OldestMessages(ctx, chat, before, pageSize)
 	if err != nil {
 		return nil, 0, err

@@ -15,6 +15,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/keyed"
@@ -72,7 +73,7 @@ func (r *Requester) findUnreadable(ctx context.Context, c *account.RecoverMessag
 	}
 	var m payload.Message
 	switch {
-	case !ok || json.Unmarshal(event.Payload, &m) != nil || !isIn(&m, chat):
+	case !ok || json.Unmarshal(event.Payload, &m) != nil || !m.Addresses().Is(chat):
 		return nil, r.whyNoPlaceholder(ctx, chat, c.ID)
 	case m.ViewOnce, slices.ContainsFunc(unsharedTypes, func(word string) bool { return strings.Contains(m.Reason, word) }):
 		return nil, account.ErrNotRecoverable
@@ -83,7 +84,7 @@ func (r *Requester) findUnreadable(ctx context.Context, c *account.RecoverMessag
 }
 
 // whyNoPlaceholder returns the error for a message ID that has no placeholder in a chat.
-func (r *Requester) whyNoPlaceholder(ctx context.Context, chat []string, id string) error {
+func (r *Requester) whyNoPlaceholder(ctx context.Context, chat address.Chat, id string) error {
 	stored, err := r.log.OldestMessages(ctx, chat, id, 1)
 	switch {
 	case err != nil:
@@ -92,9 +93,4 @@ func (r *Requester) whyNoPlaceholder(ctx context.Context, chat []string, id stri
 		return account.ErrNoSuchMessage
 	}
 	return account.ErrMessageReadable
-}
-
-// isIn reports whether a message is in the chat with these addresses.
-func isIn(m *payload.Message, chat []string) bool {
-	return slices.Contains(chat, m.Chat) || !m.Group && m.LID != nil && slices.Contains(chat, *m.LID)
 }

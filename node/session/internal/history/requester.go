@@ -11,6 +11,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/conn"
@@ -23,9 +24,9 @@ import (
 type LogStore interface {
 	// OldestMessages returns up to limit messages of a chat, oldest first. If firstID isn't empty, they start at the message with that ID,
 	// and there are none if the chat lacks it. It fails with ErrIndexing while older events are being indexed.
-	OldestMessages(ctx context.Context, chat []string, firstID string, limit int) ([]account.PlacedEvent, error)
+	OldestMessages(ctx context.Context, chat address.Chat, firstID string, limit int) ([]account.PlacedEvent, error)
 	// LastMessage returns the sequence number of a chat's newest message, or 0 if there is none.
-	LastMessage(ctx context.Context, chat []string) (int64, error)
+	LastMessage(ctx context.Context, chat address.Chat) (int64, error)
 	// EventAt returns the event with a sequence number, and whether there is one.
 	EventAt(ctx context.Context, sequence int64) (account.Event, bool, error)
 	// Placeholder returns the event that stands in for an unreadable or view-once message from one of these people, and whether there is

@@ -10,6 +10,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/chatlimit"
 	"session-manager/node/session/internal/conn"
@@ -19,15 +20,15 @@ import (
 // Store counts the chats that an account has started. jids are the addresses of one person without devices, the likeliest first.
 type Store interface {
 	// HasWritten reports whether the event log has an incoming private message from a person.
-	HasWritten(ctx context.Context, jids []string) (bool, error)
+	HasWritten(ctx context.Context, jids address.Chat) (bool, error)
 	// NewChats returns when each chat within account.NewChatWindow was started, oldest first.
 	NewChats(ctx context.Context, now time.Time) (startedAt []time.Time, err error)
 	// HasNewChat reports whether one of those chats is with a person.
-	HasNewChat(ctx context.Context, jids []string, now time.Time) (bool, error)
+	HasNewChat(ctx context.Context, jids address.Chat, now time.Time) (bool, error)
 	// PutNewChat counts a chat with a person.
-	PutNewChat(ctx context.Context, jids []string, now time.Time) error
+	PutNewChat(ctx context.Context, jids address.Chat, now time.Time) error
 	// DeleteNewChat undoes PutNewChat.
-	DeleteNewChat(ctx context.Context, jids []string) error
+	DeleteNewChat(ctx context.Context, jids address.Chat) error
 }
 
 // Gate limits the new chats of one account. It never queries WhatsApp, and is safe for concurrent use.

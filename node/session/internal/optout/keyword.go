@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/payload"
 )
 
@@ -18,8 +19,8 @@ type Keyword struct {
 	MessageID  string
 	At         time.Time // when the message was written
 	Person     payload.Person
-	JIDs       []string  // the sender's addresses
-	LastOptOut time.Time // for an opt-in keyword: when the sender last wrote an opt-out keyword; zero if unknown
+	JIDs       address.Chat // the sender's addresses
+	LastOptOut time.Time    // for an opt-in keyword: when the sender last wrote an opt-out keyword; zero if unknown
 }
 
 // Apply adds or removes the sender of a keyword, and stores the event if that changes the list. After a failure or a failover, applying the

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/conn"
 )
@@ -15,15 +16,15 @@ import (
 // Store stores an account's opt-out list. jids are the addresses of one person without devices, the likeliest first.
 type Store interface {
 	// OptOut returns a person's entry. It makes no query while Settings().HasOptOuts is false.
-	OptOut(ctx context.Context, jids []string) (entry account.OptOut, found bool, err error)
+	OptOut(ctx context.Context, jids address.Chat) (entry account.OptOut, found bool, err error)
 	// PutOptOut adds a person, and sets HasOptOuts. It keeps an existing entry, adding an address that it lacked.
-	PutOptOut(ctx context.Context, jids []string, source account.OptOutSource) (account.OptOut, error)
-	// ImportOptOuts adds those people who aren't listed yet. For each person it returns the new entry, or the zero value.
-	ImportOptOuts(ctx context.Context, people [][]string) ([]account.OptOut, error)
+	PutOptOut(ctx context.Context, jids address.Chat, source account.OptOutSource) (account.OptOut, error)
+	// ImportOptOuts adds those people who aren't listed yet, and returns each person's entry.
+	ImportOptOuts(ctx context.Context, people []address.Chat) ([]account.ImportedOptOut, error)
 	// DeleteOptOut removes a person, if they are listed.
-	DeleteOptOut(ctx context.Context, jids []string) error
+	DeleteOptOut(ctx context.Context, jids address.Chat) error
 	// LastLiveMessage returns a person's last live message. It is zero if none arrived within account.ReplyWindow.
-	LastLiveMessage(ctx context.Context, jids []string) (account.LiveMessage, error)
+	LastLiveMessage(ctx context.Context, jids address.Chat) (account.LiveMessage, error)
 }
 
 // EventStore stores the events that report a change of the list.
@@ -60,7 +61,7 @@ func (l *List) Version(ctx context.Context) (int, error) {
 }
 
 // Check returns ErrOptedOut if the person with these addresses is listed.
-func (l *List) Check(ctx context.Context, jids []string) error {
+func (l *List) Check(ctx context.Context, jids address.Chat) error {
 	_, found, err := l.store.OptOut(ctx, jids)
 	if err == nil && found {
 		return account.ErrOptedOut
@@ -69,7 +70,7 @@ func (l *List) Check(ctx context.Context, jids []string) error {
 }
 
 // Add lists the person with these addresses, and returns the entry. It stores contact.opted_out unless they were listed already.
-func (l *List) Add(ctx context.Context, jids []string) (entry account.OptOut, err error) {
+func (l *List) Add(ctx context.Context, jids address.Chat) (entry account.OptOut, err error) {
 	err = l.change(ctx, jids, func(_ account.OptOut, listed bool) (err error) {
 		ctx := l.conn.Context() // a caller that gives up must not separate the change from its event
 		if entry, err = l.store.PutOptOut(ctx, jids, account.OptOutByAPI); err != nil || listed {
@@ -83,9 +84,9 @@ func (l *List) Add(ctx context.Context, jids []string) (entry account.OptOut, er
 // importStep is the number of people that one transaction adds. The account's sends wait meanwhile.
 const importStep = 200
 
-// Import lists many people, each given by their addresses, and reports for each whether they weren't listed yet. It stores
-// contact.opted_out for those. If it fails, some people may be listed.
-func (l *List) Import(ctx context.Context, people [][]string) (added []bool, err error) {
+// Import lists many people, and returns their entries. It stores contact.opted_out for the new ones.
+// If it fails, some people may be listed.
+func (l *List) Import(ctx context.Context, people []address.Chat) (imported []account.ImportedOptOut, err error) {
 	for step := range slices.Chunk(people, importStep) {
 		if err := ctx.Err(); err != nil {
 			return nil, err
@@ -94,15 +95,12 @@ func (l *List) Import(ctx context.Context, people [][]string) (added []bool, err
 		if err != nil {
 			return nil, err
 		}
-
-		for _, entry := range entries {
-			added = append(added, entry != account.OptOut{})
-		}
+		imported = append(imported, entries...)
 	}
-	return added, nil
+	return imported, nil
 }
 
-func (l *List) importSome(ctx context.Context, people [][]string) (entries []account.OptOut, err error) {
+func (l *List) importSome(ctx context.Context, people []address.Chat) (entries []account.ImportedOptOut, err error) {
 	if err := l.lock(ctx); err != nil {
 		return nil, err
 	}
@@ -112,8 +110,8 @@ func (l *List) importSome(ctx context.Context, people [][]string) (entries []acc
 	err = l.events.PutWith(l.conn.Context(), account.EventOptedOut, func(ctx context.Context) (payloads [][]byte, err error) {
 		entries, err = l.store.ImportOptOuts(ctx, people)
 		for _, entry := range entries {
-			if entry != (account.OptOut{}) {
-				payloads = append(payloads, payload.OptOutByAPI(entry))
+			if entry.IsNew {
+				payloads = append(payloads, payload.OptOutByAPI(entry.OptOut))
 			}
 		}
 		return payloads, err
@@ -122,7 +120,7 @@ func (l *List) importSome(ctx context.Context, people [][]string) (entries []acc
 }
 
 // Remove takes the person with these addresses off the list. It stores contact.opted_in if they were listed.
-func (l *List) Remove(ctx context.Context, jids []string) error {
+func (l *List) Remove(ctx context.Context, jids address.Chat) error {
 	return l.change(ctx, jids, func(entry account.OptOut, listed bool) error {
 		if !listed {
 			return nil
@@ -136,7 +134,7 @@ func (l *List) Remove(ctx context.Context, jids []string) error {
 }
 
 // change calls apply with a person's current entry. Changes run one at a time, so that each has one event, in the right order.
-func (l *List) change(ctx context.Context, jids []string, apply func(entry account.OptOut, listed bool) error) error {
+func (l *List) change(ctx context.Context, jids address.Chat, apply func(entry account.OptOut, listed bool) error) error {
 	if err := l.lock(ctx); err != nil {
 		return err
 	}

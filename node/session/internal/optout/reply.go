@@ -7,12 +7,13 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/payload"
 )
 
 // AllowsReply reports whether the setting reply_after_opt_out lets a message go to the listed person with these addresses. The message
 // must be a person's reply to something other than an opt-out keyword that the recipient has written since opting out.
-func (l *List) AllowsReply(ctx context.Context, m *account.Message, jids []string) (bool, error) {
+func (l *List) AllowsReply(ctx context.Context, m *account.Message, jids address.Chat) (bool, error) {
 	rules := l.conn.Settings().Rules
 	if !rules.ReplyAfterOptOut || m.Origin != account.OriginPerson || m.OutboxID != "" && !m.QueuedAsReply {
 		return false, nil

@@ -20,7 +20,7 @@ func (rc *Receiver) noteTakeover(ctx context.Context, written time.Time, event s
 		return true
 	}
 
-	chat := chatAddresses(p)
+	chat := p.Addresses()
 	return rc.conn.Persist(func() error {
 		recent, err := rc.store.RecentMessages(ctx, max(time.Since(written), 0)+time.Minute, chat...)
 		if err != nil || isRedelivery(recent, p.ID) || followsClosely(recent, written) {
@@ -68,6 +68,6 @@ func (rc *Receiver) putWithPause(ctx context.Context, written time.Time, p *payl
 		if p.FromMe || p.History {
 			return put(time.Time{})
 		}
-		return rc.botPauses.With(ctx, chatAddresses(p), written, put)
+		return rc.botPauses.With(ctx, p.Addresses(), written, put)
 	})
 }

@@ -24,7 +24,7 @@ const maxAnswer = account.MaxTitle + 10
 func (rc *Receiver) matchChoice(ctx context.Context, written time.Time, event string, p *payload.Message) bool {
 	switch {
 	case event == account.EventSent:
-		chat := chatAddresses(p)
+		chat := p.Addresses()
 		current := rc.store.Question(chat...)
 		if current.MessageID == "" || isBefore(written, current.AskedAt) {
 			return true
@@ -36,7 +36,7 @@ func (rc *Receiver) matchChoice(ctx context.Context, written time.Time, event st
 		return true
 	}
 	latest := ""
-	if current := rc.store.Question(chatAddresses(p)...); !p.Offline || !isBefore(written, current.AskedAt) {
+	if current := rc.store.Question(p.Addresses()...); !p.Offline || !isBefore(written, current.AskedAt) {
 		latest = current.MessageID
 	}
 	switch {
@@ -94,19 +94,11 @@ func (rc *Receiver) quotedChoices(ctx context.Context, p *payload.Message) (*acc
 	if err != nil || len(events) == 0 || json.Unmarshal(events[0].Payload, &quoted) != nil {
 		return nil, err
 	}
-	sameChat := slices.ContainsFunc(chatAddresses(p), func(address string) bool { return slices.Contains(chatAddresses(&quoted), address) })
+	sameChat := p.Addresses().Is(quoted.Addresses())
 	if !sameChat || p.ReplyTo.Sender != nil && *p.ReplyTo.Sender != quoted.From {
 		return nil, nil
 	}
 	return quoted.Choices, nil
-}
-
-// chatAddresses returns the addresses of a message's chat.
-func chatAddresses(p *payload.Message) []string {
-	if !p.Group && p.LID != nil && *p.LID != p.Chat {
-		return []string{p.Chat, *p.LID}
-	}
-	return []string{p.Chat}
 }
 
 // isBefore reports whether a message was written before a question. WhatsApp's times are whole seconds.

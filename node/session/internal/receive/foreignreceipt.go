@@ -8,6 +8,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 )
 
 // withoutForeignIDs removes the messages that the account has sent in another chat from a receipt, because anyone can send a receipt for
@@ -33,7 +34,7 @@ func (rc *Receiver) withoutForeignIDs(ctx context.Context, r account.Receipt) ac
 func mayBeFrom(r *account.Receipt, chat string) bool {
 	user, server, _ := strings.Cut(chat, "@")
 	switch {
-	case server == types.GroupServer, strings.HasSuffix(r.Chat, "@"+types.GroupServer):
+	case server == types.GroupServer, address.IsGroup(r.Chat):
 		return r.Chat == chat
 	case server == types.HiddenUserServer:
 		return r.LID == "" || r.LID == chat

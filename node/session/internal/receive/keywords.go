@@ -8,11 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"go.mau.fi/whatsmeow/types"
-
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/payload"
-	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/optout"
 )
 
@@ -26,13 +24,8 @@ func (rc *Receiver) findKeyword(written time.Time, event string, p *payload.Mess
 	if rules.OptOutKeywords == "" && rules.OptInKeywords == "" || !isNew && event != account.EventEdited || p.Group || p.FromMe {
 		return nil
 	}
-	var jids []string
-	if p.Phone != nil {
-		jids = addr.Strings(addr.Forms(types.NewJID(*p.Phone, types.DefaultUserServer)))
-	}
-	if p.LID != nil {
-		jids = append(jids, *p.LID)
-	}
+
+	jids := p.In("").WithForms()
 	for _, text := range p.Answers() {
 		if optOut := rules.OptOutKeywords.Match(text); jids != nil && (optOut || isNew && rules.OptInKeywords.Match(text)) {
 			return &optout.Keyword{OptOut: optOut, Text: text, MessageID: p.ID, At: written, Person: p.Person, JIDs: jids}
@@ -60,7 +53,7 @@ func (rc *Receiver) applyKeyword(ctx context.Context, k *optout.Keyword) error {
 const maxKeywordAge = 365 * 24 * time.Hour
 
 // lastKeywords returns when a person last wrote each kind of keyword, among the latest messages of their chat. A zero time means never.
-func (rc *Receiver) lastKeywords(ctx context.Context, jids []string) (optOut, optIn time.Time, err error) {
+func (rc *Receiver) lastKeywords(ctx context.Context, jids address.Chat) (optOut, optIn time.Time, err error) {
 	stored, err := rc.store.RecentMessages(ctx, maxKeywordAge, jids...)
 	for _, e := range stored {
 		var p payload.Message

@@ -3,13 +3,10 @@ package resolve
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
-	"go.mau.fi/whatsmeow/types"
-
 	"session-manager/node/account"
-	"session-manager/node/session/internal/addr"
+	"session-manager/node/address"
 )
 
 // identifyTimeout limits the wait for a lookup, so that the request has time left for its change.
@@ -18,23 +15,30 @@ const identifyTimeout = 5 * time.Second
 // Identify turns a phone number or a JID into the addresses by which the store finds a person's rows. If the person may have written with
 // a hidden number, it looks the number up, which stores the pair. unresolved reports that this wasn't possible. Identify needs no
 // connection, and returns ErrInvalidRecipient, or a store or ownership error.
-func (r *Recipients) Identify(ctx context.Context, who string) (jids []string, unresolved bool, err error) {
-	if jids, err = addr.ParseChat(who); err != nil {
+func (r *Recipients) Identify(ctx context.Context, who string) (jids address.Chat, unresolved bool, err error) {
+	if jids, err = address.Parse(who); err != nil {
 		return nil, false, err
 	}
-	if strings.HasSuffix(jids[0], "@"+types.GroupServer) {
+	if jids.IsGroup() {
 		return nil, false, fmt.Errorf("%w: expected a person, not a group", account.ErrInvalidRecipient)
 	}
 
-	if hidden, err := r.store.MayBeHidden(ctx, jids); err != nil || !hidden {
-		return jids, false, err
+	unresolved, err = r.IdentifyAll(ctx, []address.Chat{jids})
+	return jids, unresolved, err
+}
+
+// IdentifyAll is like Identify for a list of people. It makes no lookups for more than one, because WhatsApp bans accounts that look up many
+// strangers.
+func (r *Recipients) IdentifyAll(ctx context.Context, people []address.Chat) (unresolved bool, err error) {
+	if hidden, err := r.store.MayBeHidden(ctx, people); err != nil || !hidden {
+		return false, err
 	}
-	if r.conn.Current().State != account.Ready {
-		return jids, true, nil
+	if len(people) > 1 || r.conn.Current().State != account.Ready {
+		return true, nil
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, identifyTimeout)
 	defer cancel()
-	found, err := r.Check(ctx, jids[:1], "")
-	return jids, err != nil || found[0].Err != nil, nil
+	found, err := r.Check(ctx, []string{people[0].JID()}, "")
+	return err != nil || found[0].Err != nil, nil
 }

@@ -8,6 +8,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/lookup"
 )
@@ -19,8 +20,8 @@ type FormStore interface {
 	KnownForm(ctx context.Context, requested string) (string, error)
 	// PutForm stores such a form for all accounts. An empty known deletes it.
 	PutForm(ctx context.Context, requested, known string) error
-	// MayBeHidden reports whether one of the account's chats with a hidden number may be with the person who has these addresses.
-	MayBeHidden(ctx context.Context, jids []string) (bool, error)
+	// MayBeHidden reports whether one of the account's chats with a hidden number may be with one of these people.
+	MayBeHidden(ctx context.Context, people []address.Chat) (bool, error)
 }
 
 // Recipients resolves the phone numbers and LIDs that an account's callers name. It is safe for concurrent use.
@@ -87,8 +88,13 @@ func (r *Recipients) resolveOnce(ctx context.Context, to types.JID) (types.JID, 
 		}
 		return to, err
 	}
+
+	// A number that has registered anew in its other form still has its former LID in the store.
+	form, _ := r.lookups.Form(to.User)
+	hasMoved := form != "" && form != to.User
+
 	lids := client.Store.LIDs
-	if lid, err := lids.GetLIDForPN(ctx, to); err != nil || !lid.IsEmpty() {
+	if lid, err := lids.GetLIDForPN(ctx, to); err != nil || !lid.IsEmpty() && !hasMoved {
 		return to, err
 	}
 	phone, err := r.storedForm(ctx, to.User)

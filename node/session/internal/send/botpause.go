@@ -4,8 +4,6 @@ import (
 	"context"
 	"time"
 
-	"go.mau.fi/whatsmeow/types"
-
 	"session-manager/node/account"
 	"session-manager/node/sendrules"
 	"session-manager/node/session/internal/addr"
@@ -18,7 +16,7 @@ func (p *pipeline) checkBotPause(ctx context.Context) error {
 	if r == nil || !r.message.UnlessBotPaused {
 		return nil
 	}
-	end, err := p.sender.botPauses.End(ctx, chatNames(r.person), time.Now())
+	end, err := p.sender.botPauses.End(ctx, addr.Named(r.person), time.Now())
 	if err != nil || end.IsZero() {
 		return err
 	}
@@ -39,13 +37,5 @@ func (p *pipeline) pauseBot(ctx context.Context) error {
 	if err := p.recall(ctx); err != nil || p.earlier != NotSent {
 		return err
 	}
-	return p.sender.botPauses.PersonWrote(ctx, chatNames(r.person), time.Now())
-}
-
-// chatNames returns the JIDs that a recipient may stand for.
-func chatNames(to types.JID) []string {
-	if to.Server == types.DefaultUserServer {
-		return addr.Strings(addr.Forms(to))
-	}
-	return []string{to.String()}
+	return p.sender.botPauses.PersonWrote(ctx, addr.Named(r.person), time.Now())
 }

@@ -31,16 +31,17 @@ func (s *Sender) Send(ctx context.Context, m account.Message) (account.Sent, err
 	}
 	to, invalid := addr.ParseRecipient(m.To)
 	kind := kindOf(&m, to)
-	c := &chatMessage{delivery: delivery{sender: s, to: to}, message: &m, requested: to}
+	recipient := &Recipient{sender: s, kind: kind, person: to, message: &m}
+	c := &chatMessage{delivery: delivery{sender: s, to: to, admitNewAccount: recipient.admitNewAccount}, message: &m, requested: to}
 
 	err := s.Run(ctx, Job{
 		Kind: kind, Carrier: c, Key: m.Key, BodyHash: m.BodyHash, MaxPaceWait: m.MaxPaceWait, Invalid: invalid,
-		recipient:  &Recipient{sender: s, kind: kind, person: to, message: &m},
+		recipient:  recipient,
 		fromOutbox: m.OutboxID != "",
 		isLight:    m.File == nil && m.Album == nil && m.LinkPreview == nil,
 	})
 	if errors.Is(err, account.ErrBotPaused) || errors.Is(err, account.ErrKeyReused) || c.sent.Replayed { // no message has replaced it
-		s.ClearTyping(chatNames(to)...)
+		s.ClearTyping(addr.Named(to)...)
 	}
 	if err != nil {
 		return account.Sent{}, err

@@ -34,8 +34,8 @@ func (s *Sender) ExpectName() {
 	s.pendingName.Store(p)
 }
 
-// InspectStanza records whether an incoming stanza shows that an expected name is on its way.
-func (s *Sender) InspectStanza(n *waBinary.Node) {
+// inspectForName records whether an incoming stanza shows that an expected name is on its way.
+func (s *Sender) inspectForName(n *waBinary.Node) {
 	if p := s.pendingName.Load(); p != nil && (reportsNoPreKeys(n) || n.Tag == "message" && n.Attrs["category"] == "peer") {
 		p.expected.Store(true)
 	}

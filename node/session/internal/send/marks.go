@@ -11,6 +11,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
@@ -20,7 +21,7 @@ import (
 // ReadStore records how far the account has read its chats.
 type ReadStore interface {
 	// UnreadMessages returns the messages of a chat that need a read receipt, oldest first. A person's chat may have two JIDs.
-	UnreadMessages(ctx context.Context, chat []string) ([]account.UnreadMessage, error)
+	UnreadMessages(ctx context.Context, chat address.Chat) ([]account.UnreadMessage, error)
 	// MarkRead marks the incoming messages of a chat as read, up to the newest one that the mark covers.
 	MarkRead(ctx context.Context, mark account.ReadMark) error
 }

@@ -20,6 +20,8 @@ type delivery struct {
 	sender  *Sender
 	to      types.JID
 	content *waE2E.Message
+	// admitNewAccount reports whether the message may follow its number to another LID. If it is nil, the message may not.
+	admitNewAccount func(context.Context) bool
 
 	send      account.Send // the record to store, or the one already stored under the key
 	stored    bool         // the record is in the store
@@ -60,6 +62,7 @@ func (d *delivery) run(ctx context.Context) (account.Sent, error) {
 		case res.err == nil:
 			d.sender.store.MarkAcked(d.send.Key, res.sent.Timestamp)
 			d.sender.recordAck(res, d.send.MessageID, nil)
+			d.refreshLID(ctx, res)
 			return res.sent, nil
 		case res.duplicate:
 			if sent, retry, err := d.loadExisting(); !retry {
@@ -69,6 +72,7 @@ func (d *delivery) run(ctx context.Context) (account.Sent, error) {
 			// Nobody has received the message, so retry with the new members.
 		case buttonsRejected(d.content, res.err):
 			d.content = withoutButtons(d.content)
+		case d.refreshLID(ctx, res):
 		case !conn.IsDisconnect(res.err) || d.sender.conn.Context().Err() != nil:
 			return account.Sent{}, d.explainGroupError(ctx, d.finalError(res))
 		default: // the connection broke; resending under the same ID is safe whether or not this attempt arrived

@@ -5,6 +5,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	waBinary "go.mau.fi/whatsmeow/binary"
+
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/proto/waE2E"
 	"go.mau.fi/whatsmeow/types"
@@ -62,10 +64,11 @@ type Sender struct {
 	builder    builder
 	minPause   time.Duration
 
-	lock        chan struct{}               // the send lock; capacity 1, held by the message that is being sent
-	pendingName atomic.Pointer[pendingName] // nil unless sends wait for the name of a newly linked device
-	pacer       pacer
-	indicators  indicators
+	lock            chan struct{}               // the send lock; capacity 1, held by the message that is being sent
+	pendingName     atomic.Pointer[pendingName] // nil unless sends wait for the name of a newly linked device
+	staleLIDMessage atomic.Value                // a message ID; see inspectAck
+	pacer           pacer
+	indicators      indicators
 }
 
 // New returns the Sender of an account.
@@ -84,4 +87,10 @@ func New(c *conn.Conn, cfg Config) *Sender {
 // Build returns the WhatsApp message for a request to a resolved recipient, without sending it. It uploads the request's file, if any.
 func (s *Sender) Build(ctx context.Context, client *whatsmeow.Client, to types.JID, m *account.Message) (*waE2E.Message, error) {
 	return s.builder.build(ctx, client, to, m)
+}
+
+// InspectStanza records what an incoming stanza means for sends. It doesn't block.
+func (s *Sender) InspectStanza(n *waBinary.Node) {
+	s.inspectForName(n)
+	s.inspectAck(n)
 }

@@ -11,6 +11,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/session/internal/addr"
 )
 
@@ -31,7 +32,7 @@ type indicators struct {
 }
 
 type indicator struct {
-	chat []string // its addresses
+	chat address.Chat // its addresses
 	end  context.CancelCauseFunc
 }
 
@@ -58,7 +59,7 @@ func (x *indicators) end(cause error, match func(*indicator) bool) {
 	})
 }
 
-func (x *indicators) endInChat(cause error, chat []string) {
+func (x *indicators) endInChat(cause error, chat address.Chat) {
 	x.end(cause, func(i *indicator) bool {
 		return slices.ContainsFunc(chat, func(jid string) bool { return slices.Contains(i.chat, jid) })
 	})

@@ -1,0 +1,43 @@
+package webhook
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"session-manager/node/account"
+	"session-manager/node/address"
+	"session-manager/node/lib/phonenumber"
+)
+
+// ignoreList is a webhook's setting ignore. An entry is the end of a chat's JID, such as @g.us, or names a person by any address.
+type ignoreList struct {
+	suffixes []string
+	chats    []address.Chat
+}
+
+func parseIgnoreList(entries []string) ignoreList {
+	list := ignoreList{suffixes: entries}
+	for _, entry := range entries {
+		if chat, err := address.Parse(entry); err == nil {
+			list.chats = append(list.chats, chat)
+		}
+	}
+	return list
+}
+
+func (l *ignoreList) has(chat address.Chat) bool {
+	return slices.ContainsFunc(l.chats, chat.Is) ||
+		slices.ContainsFunc(l.suffixes, func(suffix string) bool { return strings.HasSuffix(chat.JID(), suffix) })
+}
+
+// validateIgnore rejects a new entry that is meant as a phone number, but can't match anyone.
+func validateIgnore(w, old *account.Webhook) error {
+	for _, entry := range w.Ignore {
+		if _, err := address.Parse(entry); errors.Is(err, phonenumber.ErrTrunkPrefix) && !strings.Contains(entry, "@") &&
+			!slices.Contains(old.Ignore, entry) {
+			return invalid("ignore: %.40q %w", entry, phonenumber.ErrTrunkPrefix)
+		}
+	}
+	return nil
+}
