@@ -95,7 +95,7 @@ func TestEventFilters(t *testing.T) {
 		{"the hub: a group", account.Webhook{Events: []string{"*"}, Format: "hub"}, inGroup, false},
 		{"the hub: an outgoing message", account.Webhook{Events: []string{"*"}, Format: "hub"}, &account.Event{Name: "message.sent"}, false},
 	} {
-		if got := (&hook{Webhook: row.w}).wants(row.e); got != row.want {
+		if got := newHook(row.w, nil, 0).wants(row.e); got != row.want {
 			t.Errorf("%s: %v", row.name, got)
 		}
 	}

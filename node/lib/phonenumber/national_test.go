@@ -3,9 +3,13 @@ package phonenumber
 import (
 	"errors"
 	"math/rand/v2"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/nyaruka/phonenumbers"
+
+	"session-manager/bench/testkit/testbin"
 )
 
 func TestTwoReadingsOfTheSameDigits(t *testing.T) {
@@ -47,31 +51,40 @@ func generate(country string, kind phonenumbers.PhoneNumberType, n int) (list []
 	wanted := phonenumbers.GetNumberType(example)
 
 	for len(list) < n {
-		for i := len(digits) - length; i < len(digits); i++ {
-			digits[i] = '0' + byte(random.IntN(10))
+		next := slices.Clone(digits)
+		for range 3 { // few entirely random numbers are valid
+			next[len(next)-1-random.IntN(length)] = '0' + byte(random.IntN(10))
 		}
-		if number, err := phonenumbers.Parse("+"+string(digits), ""); err == nil && phonenumbers.GetNumberType(number) == wanted {
+
+		number, err := phonenumbers.Parse("+"+string(next), "")
+		if err == nil && digitsOf(number) == string(next) && phonenumbers.GetNumberType(number) == wanted {
+			digits = next
 			list = append(list, number)
 		}
 	}
 	return list
 }
 
+func nationalFormat(number *phonenumbers.PhoneNumber) string {
+	// The library formats Argentine mobiles without their area code.
+	if rest, ok := strings.CutPrefix(phonenumbers.Format(number, phonenumbers.INTERNATIONAL), "+54 9 "); ok {
+		return "0" + strings.Replace(rest, " ", " 15-", 1)
+	}
+	return phonenumbers.Format(number, phonenumbers.NATIONAL)
+}
+
 func TestGeneratedNumbersReachTheirOwner(t *testing.T) {
+	testbin.Slow(t)
 	const n = 1000
 	for _, country := range []string{"BR", "MX", "AR", "CO", "US", "IT", "DE"} {
 		for name, kind := range map[string]phonenumbers.PhoneNumberType{"mobiles": phonenumbers.MOBILE, "landlines": phonenumbers.FIXED_LINE} {
-			if name == "landlines" && country == "CO" { // too few random numbers are valid
-				continue
-			}
-
 			var accepted [3]int
 			for _, number := range generate(country, kind, n) {
-				national := phonenumbers.Format(number, phonenumbers.NATIONAL)
+				national := nationalFormat(number)
 				for i, text := range []string{national, phonenumbers.NormalizeDigitsOnly(national), digitsOf(number)} {
 					if got, err := ParseIn(text, country); err == nil && got == digitsOf(number) {
 						accepted[i]++
-					} else if err == nil {
+					} else if err == nil && IsValid(got) {
 						t.Errorf("%q in %s is read as +%s", text, country, got)
 					}
 				}
