@@ -155,10 +155,12 @@ func (s *sessionStore) putSending(ctx context.Context, w seal.Write, sending *se
 	if s.guard.DB.HasWritableCTEs() {
 		put = s.putInStatement
 	}
+
+	e := account.Event{Name: cmp.Or(sending.send.EventName, account.EventSent), At: time.Now(), Payload: []byte(sending.send.Event)}
+	entry := chatindex.EntryOf(e.Name, e.Payload)
+	s.container.parts.Chats.RememberSent(sending.send.MessageID, entry) // a repeated attempt may go to a number's new LID
+
 	if sending.reserve && sending.send.Event != "" {
-		e := account.Event{Name: cmp.Or(sending.send.EventName, account.EventSent), At: time.Now(), Payload: []byte(sending.send.Event)}
-		entry := chatindex.EntryOf(e.Name, e.Payload)
-		s.container.parts.Chats.RememberSent(sending.send.MessageID, entry)
 		_, err = s.container.parts.Log.Append(ctx, e, func(ctx context.Context, e account.Event) (bool, error) {
 			return put(ctx, w, sending, sessions, &e, entry)
 		})
