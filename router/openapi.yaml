@@ -1032,6 +1032,10 @@ paths:
           description: Return only items that failed or expired with this code.
           schema: {type: string, pattern: "^[A-Za-z_]{0,64}$"}
         - {name: format, in: query, description: The format of the response., schema: {$ref: "#/components/schemas/OutboxFormat"}}
+        - name: separator
+          in: query
+          description: What separates the cells of the file. It gets 400 without `format=csv`.
+          schema: {$ref: "#/components/schemas/OutboxSeparator"}
       responses:
         "200":
           description: A page of items.
@@ -8062,7 +8066,7 @@ components:
           description: Why the item failed or expired, or why its last attempt was postponed.
           anyOf: [{$ref: "#/components/schemas/OutboxError"}, {type: "null"}]
         content:
-          description: The message, until it is sent or canceled. `null` for a key without the scope `read`, like the next three fields.
+          description: The message, until it is sent or canceled. `null` for a key without the scope `read`, like the next seven fields.
           anyOf: [{$ref: "#/components/schemas/OutboxContent"}, {type: "null"}]
         ack_name:
           type: [string, "null"]
@@ -8076,6 +8080,16 @@ components:
           type: [string, "null"]
           format: date-time
           description: When the recipient opted out, if that was within 72 hours of the message and they are still on the list.
+        phone:
+          type: [string, "null"]
+          description: >-
+            The recipient's number in digits, with its country code, and in WhatsApp's form once the account knows it. `null` for a group
+            or a hidden number.
+        name: {type: [string, "null"], description: "The person's name in the address book, or else their business or profile name."}
+        callback_data:
+          type: [string, "null"]
+          description: The request's `callback_data`. `null` once the item is canceled, or its `message.sent` event is deleted.
+        sent_at: {type: [string, "null"], format: date-time, description: When the message was sent.}
         warning: {$ref: "#/components/schemas/OutboxWarning", description: Present only in the response to `POST /outbox`.}
     OutboxContent:
       type: object
@@ -8091,9 +8105,13 @@ components:
       enum: [MAY_EXPIRE]
     OutboxResult:
       type: string
-      description: What became of a message after it was sent. `read` implies `delivered`.
-      enum: [delivered, read, answered, opted_out]
+      description: >-
+        What became of a message after it was sent. `read` implies `delivered`. `undelivered`, `unread` and `unanswered` select the sent
+        items to follow up. They leave out groups, people who have written since or are on the opt-out list, and items whose events were
+        deleted.
+      enum: [delivered, read, answered, opted_out, undelivered, unread, unanswered]
     OutboxFormat: {type: string, description: The format of a list of items., enum: [json, csv]}
+    OutboxSeparator: {type: string, description: The separator of a CSV file. The default is `comma`., enum: [comma, semicolon]}
     Batch:
       type: object
       description: The outbox items that share a tag.

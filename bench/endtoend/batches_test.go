@@ -76,7 +76,11 @@ func (f *outboxFixture) recipients(query string) (numbers []string) {
 func (f *outboxFixture) csv(query string) (rows []map[string]string) {
 	f.t.Helper()
 	text, hasMark := strings.CutPrefix(f.call("GET", "/outbox?format=csv&"+query, nil, http.StatusOK, nil), "\uFEFF")
-	records, err := csv.NewReader(strings.NewReader(text)).ReadAll()
+	reader := csv.NewReader(strings.NewReader(text))
+	if strings.Contains(query, "separator=semicolon") {
+		reader.Comma = ';'
+	}
+	records, err := reader.ReadAll()
 	if err != nil || !hasMark {
 		f.t.Fatalf("got %q, want CSV with a byte order mark: %v", text, err)
 	}
@@ -227,7 +231,9 @@ func TestBatchRoutesRejectMistakes(t *testing.T) {
 	for _, body := range []object{{}, {"pause": true}, {"paused": ""}, {"paused": "maybe"}, {"expires_at": time.Now().Add(time.Hour)}} {
 		f.wantError("PATCH", "/batches/offers", body, http.StatusBadRequest, "INVALID_REQUEST")
 	}
-	for _, query := range []string{"format=xls", "format=csv&limit=5", "result=seen", "error=a+b", "since=yesterday"} {
+	for _, query := range []string{
+		"format=xls", "format=csv&limit=5", "format=csv&separator=pipe", "separator=semicolon", "result=seen", "error=a+b", "since=yesterday",
+	} {
 		f.wantError("GET", "/outbox?"+query, nil, http.StatusBadRequest, "INVALID_REQUEST")
 	}
 	for _, query := range []string{"tag=offers&to=", "tag=&to=" + f.ana, "to=" + f.ana + "&to=5491100000009"} {

@@ -40,7 +40,7 @@ var spec apiSpec
 // load loads the document on the first call.
 func (s *apiSpec) load() error {
 	s.once.Do(func() {
-		for _, kind := range []string{"text/html", "text/javascript", "text/css"} {
+		for _, kind := range []string{"text/html", "text/javascript", "text/css", "text/csv"} { // the default for CSV accepts only commas
 			openapi3filter.RegisterBodyDecoder(kind, openapi3filter.FileBodyDecoder)
 		}
 		text, err := os.ReadFile("../../router/openapi.yaml")

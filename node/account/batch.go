@@ -47,9 +47,11 @@ type Content struct {
 	Text     string // also the question of a poll, or the name of a place or of contact cards
 	Caption  string
 	Filename string
+
+	CallbackData string // see Annotations
 }
 
-// Content summarizes the message.
+// Content summarizes what the recipient of the message would see, so it leaves CallbackData empty.
 func (m *Message) Content() Content {
 	switch {
 	case m.File != nil:

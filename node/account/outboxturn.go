@@ -1,6 +1,7 @@
 package account
 
 import (
+	"fmt"
 	"iter"
 	"time"
 
@@ -12,6 +13,11 @@ import (
 
 // OutboxKeyPrefix and an item's ID form the idempotency key of its send. A caller's key can't contain a space.
 const OutboxKeyPrefix = "outbox "
+
+// AlbumItemKey returns the idempotency key of an album's item. It has spaces, so it can't collide with a caller's key.
+func AlbumItemKey(albumID string, index int) string {
+	return fmt.Sprintf("album %s %d", albumID, index)
+}
 
 // DueOutbox is an outbox that needs its owner now or soon.
 type DueOutbox struct {

@@ -4,5 +4,6 @@
 // event log, their answers in the chat index, and their recipients in the opt-out list. So a summary takes time in proportion to its batch,
 // and it covers only what is still stored.
 //
-// items.go finds the results of items, summary.go adds them up, and forecast.go has the prediction.
+// items.go lists items, results.go finds their results, and recipients.go their people. summary.go adds the results up, and forecast.go
+// has the prediction.
 package batches

@@ -12,10 +12,17 @@ import (
 // Item is an outbox item with what became of it.
 type Item struct {
 	account.OutboxItem
-	Content    account.Content // zero if the item was sent or canceled
+	Content    account.Content // zero if the item was canceled; a sent item has only CallbackData, while its event is stored
+	Recipient  account.Person  // zero for a group
+	SentAt     time.Time       // zero until WhatsApp has accepted the message
 	Ack        account.Ack     // AckPending also if the item has no MessageID
 	AnsweredAt time.Time       // when the recipient first wrote within account.AnswerWindow, other than with an opt-out keyword
 	OptedOutAt time.Time       // when the recipient opted out within account.AnswerWindow
+
+	event *sentEvent // nil if the message's event isn't stored
+	// mayFollowUp means that the item was sent to a person who is known not to have written since, and isn't on the opt-out list.
+	// account.AnswerWindow doesn't apply, because a person who answers late needs no reminder either.
+	mayFollowUp bool
 }
 
 // Result is something that can happen to a message after it was sent. The values are shown in the API.
@@ -27,10 +34,17 @@ const (
 	Read      Result = "read"
 	Answered  Result = "answered"
 	OptedOut  Result = "opted_out"
+
+	Undelivered Result = "undelivered"
+	Unread      Result = "unread"
+	Unanswered  Result = "unanswered"
 )
 
-// Results lists all results.
+// Results lists the results that a Summary counts.
 var Results = []Result{Delivered, Read, Answered, OptedOut}
+
+// FollowUps lists the other results, which select the people to write to again. Each includes the previous one.
+var FollowUps = []Result{Undelivered, Unread, Unanswered}
 
 // Has reports whether the item has a result.
 func (i *Item) Has(r Result) bool {
@@ -41,6 +55,12 @@ func (i *Item) Has(r Result) bool {
 		return i.Ack >= account.AckRead
 	case Answered:
 		return !i.AnsweredAt.IsZero()
+	case Undelivered:
+		return i.mayFollowUp && !i.Has(Delivered)
+	case Unread:
+		return i.mayFollowUp && !i.Has(Read)
+	case Unanswered:
+		return i.mayFollowUp
 	}
 	return !i.OptedOutAt.IsZero()
 }
@@ -93,7 +113,7 @@ func (r *Reader) Items(ctx context.Context, c ownership.Cliente, f Filter, after
 		}
 	}
 
-	n, err := r.addContents(ctx, c, items[:min(limit, len(items))])
+	n, err := r.addDetails(ctx, c, items[:min(limit, len(items))])
 	if err != nil {
 		return nil, "", err
 	}
@@ -108,7 +128,7 @@ func (r *Reader) Describe(ctx context.Context, c ownership.Cliente, stored accou
 	items := []Item{{OutboxItem: stored}}
 	err := r.addResults(ctx, c, items)
 	if err == nil {
-		_, err = r.addContents(ctx, c, items)
+		_, err = r.addDetails(ctx, c, items)
 	}
 	return items[0], err
 }
@@ -125,6 +145,38 @@ func (r *Reader) page(ctx context.Context, c ownership.Cliente, f account.Outbox
 		items[i].OutboxItem = stored[i]
 	}
 	return items, r.addResults(ctx, c, items)
+}
+
+// addDetails adds what a summary doesn't need to the first n items. See addContents for n.
+func (r *Reader) addDetails(ctx context.Context, c ownership.Cliente, items []Item) (n int, err error) {
+	if n, err = r.addContents(ctx, c, items); err != nil || n == 0 {
+		return 0, err
+	}
+	if err := r.addCallbackData(ctx, c, items[:n]); err != nil {
+		return 0, err
+	}
+	return n, r.addRecipients(ctx, c, items[:n])
+}
+
+// addCallbackData copies the callback data of sent items from their events, because the outbox no longer has their messages.
+func (r *Reader) addCallbackData(ctx context.Context, c ownership.Cliente, items []Item) error {
+	var ids []string
+	var annotated []*Item
+	for i := range items {
+		if event := items[i].event; event != nil && account.IsMarked(event.messageID) {
+			ids = append(ids, event.messageID)
+			annotated = append(annotated, &items[i])
+		}
+	}
+	if len(ids) == 0 {
+		return nil
+	}
+
+	data, err := r.Log.CallbackData(ctx, c, ids)
+	for i := range data {
+		annotated[i].Content.CallbackData = data[i]
+	}
+	return err
 }
 
 // addContents sets the Content of the first n items. n is less than their number only if their messages are very large.

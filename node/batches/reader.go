@@ -25,6 +25,10 @@ type Log interface {
 	chats.Log
 	// SentMessages returns the places and chats of the messages that an account has sent with these IDs, by ID.
 	SentMessages(ctx context.Context, c ownership.Cliente, ids []string) (map[string]account.IndexedMessage, error)
+	// FirstAlbumItems returns the message ID of the first item of each album among the messages with these IDs, by the album's ID.
+	FirstAlbumItems(ctx context.Context, c ownership.Cliente, ids []string) (map[string]string, error)
+	// CallbackData returns the callback data of the messages that an account has sent with these IDs, in the same order.
+	CallbackData(ctx context.Context, c ownership.Cliente, ids []string) ([]string, error)
 	// IncomingAfter returns the payloads of up to limit incoming messages of a chat that follow a position, oldest first.
 	IncomingAfter(ctx context.Context, c ownership.Cliente, chat string, position int64, limit int) ([][]byte, error)
 	// FirstEventTime returns when the oldest event was stored, or the zero time if there is none.

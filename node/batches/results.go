@@ -1,8 +1,10 @@
 package batches
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
+	"maps"
 	"slices"
 	"time"
 
@@ -13,17 +15,22 @@ import (
 	"session-manager/node/payload"
 )
 
+// sentEvent is the event of an item's message. An album has no event of its own, so that of its first file stands in.
+type sentEvent struct {
+	account.IndexedMessage
+	messageID string
+}
+
 // delivery is an item whose message WhatsApp has accepted for a person.
 type delivery struct {
 	*Item
-	at        time.Time
 	addresses []string // of the person
 }
 
 // covers reports whether something that happened at a time after the delivery counts as its result.
-func (d *delivery) covers(at time.Time) bool { return at.Sub(d.at) <= account.AnswerWindow }
+func (d *delivery) covers(at time.Time) bool { return at.Sub(d.SentAt) <= account.AnswerWindow }
 
-// addResults sets the Ack, AnsweredAt and OptedOutAt of items.
+// addResults sets the Ack, SentAt, AnsweredAt and OptedOutAt of items.
 func (r *Reader) addResults(ctx context.Context, c ownership.Cliente, items []Item) error {
 	var ids []string
 	for i := range items {
@@ -47,7 +54,10 @@ func (r *Reader) addResults(ctx context.Context, c ownership.Cliente, items []It
 		}
 	}
 
-	deliveries, err := r.deliveriesOf(ctx, c, items, ids)
+	if err := r.addEvents(ctx, c, items, ids); err != nil {
+		return err
+	}
+	deliveries, err := r.deliveriesOf(ctx, c, items)
 	if err != nil || len(deliveries) == 0 {
 		return err
 	}
@@ -57,31 +67,57 @@ func (r *Reader) addResults(ctx context.Context, c ownership.Cliente, items []It
 	return r.addOptOuts(ctx, c, deliveries)
 }
 
-// deliveriesOf returns the deliveries among items, whose messages have these IDs.
-func (r *Reader) deliveriesOf(ctx context.Context, c ownership.Cliente, items []Item, ids []string) ([]delivery, error) {
+// addEvents sets the event and SentAt of items, whose messages have these IDs.
+func (r *Reader) addEvents(ctx context.Context, c ownership.Cliente, items []Item, ids []string) error {
 	if _, err := r.Log.CatchUp(ctx, c); err != nil {
-		return nil, err
+		return err
 	}
 	sent, err := r.Log.SentMessages(ctx, c, ids)
 	if err != nil {
-		return nil, err
+		return err
 	}
 
+	var firstFiles map[string]string
+	if missing := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return sent[id].Sequence > 0 }); len(missing) > 0 {
+		if firstFiles, err = r.Log.FirstAlbumItems(ctx, c, missing); err != nil {
+			return err
+		}
+		files, err := r.Log.SentMessages(ctx, c, slices.Collect(maps.Values(firstFiles)))
+		if err != nil {
+			return err
+		}
+		maps.Copy(sent, files)
+	}
+
+	for i := range items {
+		item := &items[i]
+		if item.Ack < account.AckServer {
+			continue
+		}
+
+		// An item finishes at the end of its turn, or after a failover, so a quick answer can precede that time. It serves only for a
+		// message that has expired.
+		item.SentAt = item.FinishedAt
+		id := cmp.Or(firstFiles[item.MessageID], item.MessageID)
+		if m, ok := sent[id]; ok {
+			item.event = &sentEvent{IndexedMessage: m, messageID: id}
+			item.SentAt = time.UnixMicro(m.Position)
+		}
+	}
+	return nil
+}
+
+// deliveriesOf returns the deliveries among items.
+func (r *Reader) deliveriesOf(ctx context.Context, c ownership.Cliente, items []Item) ([]delivery, error) {
 	var deliveries []delivery
 	var names []address.Chat
 	for i := range items {
 		item := &items[i]
-		if item.Ack < account.AckServer || address.IsGroup(item.Chat) {
+		if item.SentAt.IsZero() || address.IsGroup(item.Chat) {
 			continue
 		}
-
-		// An item finishes at the end of its turn, or after a failover, so a quick answer can precede that time. It serves only for an
-		// album, which has no event of its own, and for a message that has expired.
-		if m, ok := sent[item.MessageID]; ok {
-			deliveries = append(deliveries, delivery{Item: item, at: time.UnixMicro(m.Position)})
-			names = append(names, []string{m.Chat})
-		} else if jids, err := r.ParseChat(item.To); err == nil && item.State.IsFinal() {
-			deliveries = append(deliveries, delivery{Item: item, at: item.FinishedAt})
+		if jids := r.chatNames(item); len(jids) > 0 {
+			deliveries = append(deliveries, delivery{Item: item})
 			names = append(names, jids)
 		}
 	}
@@ -111,11 +147,16 @@ func (r *Reader) addAnswers(ctx context.Context, c ownership.Cliente, deliveries
 	}
 
 	for _, d := range deliveries {
+		// If the message's event was pruned, its receipts and answers may be gone too.
+		d.mayFollowUp = d.State == account.OutboxSent && d.event != nil
+
 		for _, chat := range d.addresses {
-			if lastIncoming[chat] <= d.at.UnixMicro() {
+			if lastIncoming[chat] <= d.SentAt.UnixMicro() {
 				continue
 			}
-			payloads, err := r.Log.IncomingAfter(ctx, c, chat, d.at.UnixMicro(), maxKeywords+1)
+			d.mayFollowUp = false
+
+			payloads, err := r.Log.IncomingAfter(ctx, c, chat, d.SentAt.UnixMicro(), maxKeywords+1)
 			if err != nil {
 				return err
 			}
@@ -164,7 +205,9 @@ func (r *Reader) addOptOuts(ctx context.Context, c ownership.Cliente, deliveries
 	}
 
 	for i, d := range deliveries {
-		if at := entries[i].CreatedAt; at.After(d.at) && d.covers(at) {
+		at := entries[i].CreatedAt
+		d.mayFollowUp = d.mayFollowUp && at.IsZero()
+		if at.After(d.SentAt) && d.covers(at) {
 			d.OptedOutAt = at
 		}
 	}

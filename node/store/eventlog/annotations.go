@@ -49,6 +49,21 @@ func readAnnotations(ctx context.Context, db *database.Client, messages ...sentM
 	return found, nil
 }
 
+// CallbackData returns the callback data of the messages that an account has sent with these IDs, in the same order.
+func (s *Store) CallbackData(ctx context.Context, c ownership.Cliente, ids []string) ([]string, error) {
+	messages := make([]sentMessage, len(ids))
+	for i, id := range ids {
+		messages[i] = sentBy(c, id)
+	}
+	found, err := readAnnotations(ctx, s.db, messages...)
+
+	data := make([]string, len(ids))
+	for i, m := range messages {
+		data[i] = found[m].CallbackData
+	}
+	return data, s.db.WrapError(err)
+}
+
 // queryAnnotations runs annotationsSQL and adds its rows to found.
 func queryAnnotations(ctx context.Context, db *database.Client, found map[sentMessage]account.Annotations, args ...any) error {
 	rows, err := db.Query(ctx, annotationsSQL, args...)

@@ -28,10 +28,14 @@ type itemBody struct {
 	Error      *api.ErrorSummary   `json:"error"`
 
 	// These fields are null for a key without the scope read.
-	Content    *contentBody `json:"content"`
-	AckName    *string      `json:"ack_name"`
-	AnsweredAt *string      `json:"answered_at"`
-	OptedOutAt *string      `json:"opted_out_at"`
+	Content      *contentBody `json:"content"`
+	AckName      *string      `json:"ack_name"`
+	AnsweredAt   *string      `json:"answered_at"`
+	OptedOutAt   *string      `json:"opted_out_at"`
+	Phone        *string      `json:"phone"`
+	Name         *string      `json:"name"`
+	CallbackData *string      `json:"callback_data"`
+	SentAt       *string      `json:"sent_at"`
 
 	Warning string `json:"warning,omitempty"` // only in the response to POST /outbox
 }
@@ -106,6 +110,10 @@ func (r *renderer) render(ctx context.Context, item *batches.Item) (itemBody, er
 	}
 	body.AnsweredAt = rest.TimeOrNull(item.AnsweredAt)
 	body.OptedOutAt = rest.TimeOrNull(item.OptedOutAt)
+	body.Phone = rest.OrNull(item.Recipient.Phone)
+	body.Name = rest.OrNull(item.Recipient.Name)
+	body.CallbackData = rest.OrNull(item.Content.CallbackData)
+	body.SentAt = rest.TimeOrNull(item.SentAt)
 	return body, err
 }
 

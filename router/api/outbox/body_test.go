@@ -74,6 +74,22 @@ func TestWaitingFor(t *testing.T) {
 	}
 }
 
+func TestOnlyAKeyThatMayReadGetsTheRecipient(t *testing.T) {
+	item := batches.Item{
+		OutboxItem: account.OutboxItem{State: account.OutboxSent},
+		Recipient:  account.Person{Phone: "5491100000001", Name: "Ana"}, Content: account.Content{CallbackData: "7"},
+	}
+	for _, canRead := range []bool{true, false} {
+		r := renderer{canRead: canRead}
+		body, err := r.render(t.Context(), &item)
+		for _, field := range []*string{body.Phone, body.Name, body.CallbackData} {
+			if err != nil || (field != nil) != canRead {
+				t.Errorf("with canRead %t, got %+v, %v", canRead, body, err)
+			}
+		}
+	}
+}
+
 // failingReports can't read anything.
 type failingReports struct{ Reports }
 

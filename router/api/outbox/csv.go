@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/csv"
 	"io"
 	"net/http"
+	"regexp"
 	"strings"
 	"time"
 	"unicode"
@@ -28,10 +28,13 @@ const (
 	byteOrderMark = "\uFEFF"
 )
 
-// csvColumns names the cells that csvRow returns.
+// separators maps the values of the query parameter separator to what separates the cells of a row.
+var separators = map[string]string{"": ",", "comma": ",", "semicolon": ";"}
+
+// csvColumns names the cells that csvRow returns. Callers rely on their positions, so new ones go at the end.
 var csvColumns = []string{
 	"id", "to", "tag", "state", "waiting_for", "ack_name", "answered_at", "opted_out_at", "error_code", "error_message",
-	"created_at", "send_at", "expires_at", "message_id", "type", "text", "filename",
+	"created_at", "send_at", "expires_at", "message_id", "type", "text", "filename", "phone", "name", "callback_data", "sent_at",
 }
 
 func csvRow(item *itemBody) []string {
@@ -42,6 +45,7 @@ func csvRow(item *itemBody) []string {
 		orEmpty(item.AnsweredAt), orEmpty(item.OptedOutAt), failure.Code, asText(failure.Message),
 		item.CreatedAt, item.SendAt, item.ExpiresAt, asText(orEmpty(item.MessageID)),
 		content.Type, asText(orEmpty(cmp.Or(content.Text, content.Caption))), asText(orEmpty(content.Filename)),
+		asText(orEmpty(item.Phone)), asUntrustedText(orEmpty(item.Name)), asText(orEmpty(item.CallbackData)), orEmpty(item.SentAt),
 	}
 }
 
@@ -65,14 +69,42 @@ func asText(text string) string {
 	return text
 }
 
+// innerFormula matches a separator or line break, and the start of a formula after it.
+var innerFormula = regexp.MustCompile(`([,;\t\r\n])([\pZ\p{Cf}"]*[-=+@＝＋－＠])`)
+
+// asUntrustedText is like asText for a text that a stranger has chosen, and also marks formulas inside it. Quotes aren't enough, because a
+// spreadsheet that expects only the other separator doesn't recognize them.
+func asUntrustedText(text string) string {
+	return asText(innerFormula.ReplaceAllString(text, "$1'$2"))
+}
+
+var cellEscaper = strings.NewReplacer(`"`, `""`, "\r", "", "\n", "\r\n")
+
+// csvLine encodes a row. Unlike encoding/csv, it quotes a cell with any of the characters at which spreadsheets split, not only the file's
+// own separator. Otherwise, the rest of such a cell could run as a formula.
+func csvLine(cells []string, separator string) string {
+	encoded := make([]string, len(cells))
+	for i, cell := range cells {
+		if strings.ContainsAny(cell, ",;\t\"\r\n") || cell != strings.TrimSpace(cell) {
+			cell = `"` + cellEscaper.Replace(cell) + `"`
+		}
+		encoded[i] = cell
+	}
+	return strings.Join(encoded, separator) + "\r\n"
+}
+
 // export handles GET /outbox?format=csv. It reads the first page before it responds, so that most errors get their status.
 func (h *handler) export(ctx context.Context, req *call.Request, stores Stores, filter batches.Filter) call.Response {
 	if req.HasArg("limit") || req.HasArg("cursor") {
 		return h.reject(req, rest.InvalidError("A CSV file has all matching items; omit limit and cursor"))
 	}
+	separator, ok := separators[strings.ToLower(req.Arg("separator"))]
+	if !ok {
+		return h.reject(req, rest.InvalidError("separator must be comma or semicolon"))
+	}
 
-	file := &csvFile{handler: h, req: *req, stores: stores, filter: filter}
-	file.unread.WriteString(byteOrderMark + strings.Join(csvColumns, ",") + "\r\n")
+	file := &csvFile{handler: h, req: *req, stores: stores, filter: filter, separator: separator}
+	file.unread.WriteString(byteOrderMark + csvLine(csvColumns, separator))
 	if err := file.addPage(ctx); err != nil {
 		return h.reject(req, err)
 	}
@@ -82,9 +114,10 @@ func (h *handler) export(ctx context.Context, req *call.Request, stores Stores, 
 // csvFile reads the next page of items whenever its reader has consumed the previous one.
 type csvFile struct {
 	*handler
-	req    call.Request
-	stores Stores
-	filter batches.Filter
+	req       call.Request
+	stores    Stores
+	filter    batches.Filter
+	separator string
 
 	unread bytes.Buffer
 	next   string // the cursor; "" after the last page
@@ -118,11 +151,8 @@ func (f *csvFile) addPage(ctx context.Context) error {
 	}
 	f.next = next
 
-	rows := make([][]string, len(items))
 	for i := range items {
-		rows[i] = csvRow(&items[i])
+		f.unread.WriteString(csvLine(csvRow(&items[i]), f.separator))
 	}
-	w := csv.NewWriter(&f.unread)
-	w.UseCRLF = true
-	return w.WriteAll(rows)
+	return nil
 }

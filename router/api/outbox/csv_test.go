@@ -1,6 +1,9 @@
 package outbox
 
-import "testing"
+import (
+	"slices"
+	"testing"
+)
 
 func TestCSVKeepsTextsAsTexts(t *testing.T) {
 	for text, isMarked := range map[string]bool{
@@ -13,6 +16,29 @@ func TestCSVKeepsTextsAsTexts(t *testing.T) {
 			want = "'" + text
 		}
 		if got := asText(text); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestCSVQuotesCellsWithAnySeparator(t *testing.T) {
+	for cell, want := range map[string]string{
+		"a;=2+2;b": `"a;=2+2;b"`, "a,=2+2": `"a,=2+2"`, "a\t=2+2": "\"a\t=2+2\"", `a "b"`: `"a ""b"""`, " a": `" a"`,
+		"a\nb\r\nc": "\"a\r\nb\r\nc\"", "a b": "a b", "": "",
+	} {
+		for _, separator := range separators {
+			if got := csvLine([]string{"id", cell}, separator); got != "id"+separator+want+"\r\n" {
+				t.Errorf("got %q, want the cell %q", got, want)
+			}
+		}
+	}
+}
+
+func TestCSVMarksFormulasInsideNames(t *testing.T) {
+	for name, want := range map[string]string{
+		"a;=2+2;b": "a;'=2+2;b", `=a, "@b`: `'=a,' "@b`, "a;\n+b": "a;\n'+b", "Ruiz, Ana-María": "Ruiz, Ana-María",
+	} {
+		if got := csvRow(&itemBody{Name: &name})[slices.Index(csvColumns, "name")]; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

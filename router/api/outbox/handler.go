@@ -97,7 +97,7 @@ func Routes(base *api.Handler, cfg Config) []call.Action {
 			Flags: call.HasBody | call.Slow | call.Idempotent | call.AcceptsFile | call.AcceptsAlbum | call.Replays | call.TakesCountry,
 			Query: "default_country", Local: h.withStores(h.accept)},
 		{Name: "outbox", Route: "GET /outbox", Scope: keys.Read, Flags: call.Expensive | call.Slow | call.TakesCountry,
-			Query: "limit cursor state tag to default_country since result error format", Local: h.withStores(h.list)},
+			Query: "limit cursor state tag to default_country since result error format separator", Local: h.withStores(h.list)},
 		{Name: "outbox", Route: "GET /outbox/{id}", Scope: keys.Read, Local: h.withStores(h.show)},
 		{Name: "outbox-cancel", Route: "DELETE /outbox/{id}", Scope: keys.Send, Local: h.withStores(h.cancel)},
 		{Name: "outbox-cancel", Route: "DELETE /outbox", Scope: keys.Send, Flags: call.Slow | call.Sweeping | call.TakesCountry,

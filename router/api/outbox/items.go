@@ -32,6 +32,9 @@ func (h *handler) list(ctx context.Context, req *call.Request, stores Stores) ca
 	case "csv":
 		return h.export(ctx, req, stores, filter)
 	case "", "json":
+		if req.Arg("separator") != "" {
+			return h.reject(req, rest.InvalidError("separator works only with format=csv"))
+		}
 	default:
 		return h.reject(req, rest.InvalidError("format must be json or csv"))
 	}

@@ -1,0 +1,47 @@
+package batches
+
+import (
+	"context"
+
+	"session-manager/node/account"
+	"session-manager/node/address"
+	"session-manager/node/ownership"
+)
+
+// chatNames returns the JIDs that may identify an item's chat, the likeliest first. An erased item has none.
+func (r *Reader) chatNames(item *Item) address.Chat {
+	if item.event != nil {
+		return address.Of(item.event.Chat)
+	}
+	jids, _ := r.ParseChat(item.To)
+	return jids
+}
+
+// addRecipients sets the Recipient of the items that are for a person.
+func (r *Reader) addRecipients(ctx context.Context, c ownership.Cliente, items []Item) error {
+	var phones, lids []string
+	var ofPhones, ofLIDs []*Item
+	for i := range items {
+		for _, jid := range r.chatNames(&items[i]) {
+			if address.IsPhone(jid) {
+				phones = append(phones, address.User(jid))
+				ofPhones = append(ofPhones, &items[i])
+			} else if address.IsLID(jid) {
+				lids = append(lids, jid)
+				ofLIDs = append(ofLIDs, &items[i])
+			}
+		}
+	}
+
+	people, err := r.Log.People(ctx, c, phones, lids)
+	if err != nil {
+		return err
+	}
+	for i, item := range append(ofPhones, ofLIDs...) {
+		// A number's other national form counts only if it is the only one that WhatsApp is known to have.
+		if item.Recipient == (account.Person{}) || item.Recipient.LID == "" && people[i].LID != "" {
+			item.Recipient = people[i]
+		}
+	}
+	return nil
+}
