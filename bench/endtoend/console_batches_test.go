@@ -79,6 +79,29 @@ func TestConsolePausesABatchAndLinksItsCounts(t *testing.T) {
 	}
 }
 
+func TestConsoleListsAndDownloadsThePeopleToFollowUp(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	f := joinShared(t, cluster.SQLite, 1).withOutbox()
+	ben := f.addPhone("<b>Ben</b>")
+	f.hear(ben, "Any offers?")
+	for _, to := range []string{ben, f.ana} {
+		f.waitItem(f.enqueue(textTo(to, "offer", object{"tag": "offers"})).ID, "sent")
+	}
+	f.hear(f.ana, "Yes, please")
+
+	b := f.browse(f.node, "/#/accounts/"+f.c.String()+"/batches")
+	b.run(chromedp.Click(`#batches [href$="result=unanswered"]`), chromedp.WaitVisible("#outbox tbody tr:only-child"))
+	b.waitText("outbox-filter", "Not answered")
+	b.waitText("outbox", "<b>Ben</b>")
+
+	// The page keeps the file instead of saving it.
+	b.waitScript(`!!(URL.createObjectURL = file => void file.text().then(text => window.saved = text))`)
+	b.waitScript(`!!(HTMLAnchorElement.prototype.click = () => {})`)
+	b.chooseFromMenu(`*[@id="outbox-csv"]`, "Download CSV with semicolons")
+	b.waitScript(`!!window.saved?.includes(";<b>Ben</b>;") && !saved.includes("` + f.ana + `")`)
+}
+
 func TestConsoleEditsOptOuts(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()

@@ -6,8 +6,8 @@ import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {href} from "../lib/route.js";
 import {Badge, Button, Card, Dialog, Field, Form, Menu, Notice, toast} from "../lib/ui.js";
-import {cancelTag, saveCSV} from "../outbox/commands.js";
-import {results, states} from "../outbox/status.js";
+import {cancelTag, csvDownloads} from "../outbox/commands.js";
+import {followUps, results, states} from "../outbox/status.js";
 
 /** @typedef {import("#api").Batch} Summary */
 
@@ -41,7 +41,7 @@ export function Batch({batch, cliente, maySend, reload}) {
       ${isPaused ? t("Resume|batch") : t("Pause|batch")}
     <//>`}
     <${Menu} small label=${t("Actions for {name}", {name: tag})} items=${[
-      {label: t("Download CSV"), icon: "download", onSelect: () => saveCSV(cliente, {tag})},
+      ...csvDownloads(cliente, {tag}),
       isOpen && {label: t("Change expiry"), icon: "clock", onSelect: () => setExtending(true)},
       isOpen && {label: t("Cancel queued messages"), icon: "ban", danger: true, onSelect: () => cancelTag(cliente, tag, reload)},
     ]} />`;
@@ -54,6 +54,10 @@ export function Batch({batch, cliente, maySend, reload}) {
     <ul class="plain batch-results">${Object.entries(results).map(([result, label]) => html`<li key=${result}>
       <a href=${linkTo({result})} data-count=${result}><span>${label}</span> <b>${formatCount(countOf(batch, result))}</b></a>
     </li>`)}</ul>
+    ${counts.sent > 0 && html`<div class="batch-states">
+      <span class="muted">${t("People to follow up:")}</span>
+      ${Object.entries(followUps).map(([result, label]) => html`<a key=${result} href=${linkTo({result})}>${label}</a>`)}
+    </div>`}
     <${Errors} errors=${batch.errors} linkTo=${linkTo} />
     ${isExtending && html`<${ExpiryDialog} batch=${batch} onSubmit=${extend} onClose=${() => setExtending(false)} />`}
   <//>`;

@@ -17,8 +17,17 @@ export const cancelTag = (cliente, tag, reload) => confirm({
   },
 });
 
+/**
+ * csvDownloads returns the menu items that download the items that match a filter. Excel's separator depends on the computer's region.
+ * @param {string} cliente @param {Record<string, string>} filter
+ */
+export const csvDownloads = (cliente, filter) => [
+  {label: t("Download CSV with commas"), icon: "download", onSelect: () => saveCSV(cliente, filter)},
+  {label: t("Download CSV with semicolons"), icon: "download", onSelect: () => saveCSV(cliente, {...filter, separator: "semicolon"})},
+];
+
 /** saveCSV downloads the items that match a filter. @param {string} cliente @param {Record<string, string>} filter */
-export async function saveCSV(cliente, filter) {
+async function saveCSV(cliente, filter) {
   const url = URL.createObjectURL(await download("outbox", {cliente, query: {...filter, format: "csv"}}));
   Object.assign(document.createElement("a"), {href: url, download: `${filter.tag || "outbox"}.csv`}).click();
   setTimeout(() => URL.revokeObjectURL(url), 60_000); // the browser reads the file after the click has returned

@@ -7,9 +7,9 @@ import {t} from "../lib/i18n.js";
 import {html, useEffect, useState} from "../lib/preact.js";
 import {href} from "../lib/route.js";
 import {Async, Button, confirm, Empty, LoadMore, Menu, Notice, SearchInput, Segmented, Table, Time, toast} from "../lib/ui.js";
-import {cancelTag, saveCSV} from "./commands.js";
+import {cancelTag, csvDownloads} from "./commands.js";
 import {ScheduleDialog} from "./schedule.js";
-import {results, states, Status} from "./status.js";
+import {followUps, results, states, Status} from "./status.js";
 
 /** @typedef {import("#api").OutboxItem} Item */
 
@@ -61,7 +61,8 @@ function Items({me, cliente, query, version, schedule}) {
   /** @type {(import("../lib/table.js").Column<Item> | false)[]} */
   const columns = [
     {title: t("Recipient"), class: "outbox-recipient", cell: item => html`
-      <a href=${href("accounts", cliente, "inbox", addressOf(item))}><strong>${formatPhone(item.to)}</strong></a>
+      <a href=${href("accounts", cliente, "inbox", addressOf(item))}><strong>${formatPhone(item.phone ?? item.to)}</strong></a>
+      ${item.name && html`<div class="outbox-name"><bdi>${item.name}</bdi></div>`}
       ${item.content && html`<small class="outbox-content" dir="auto">${summaryOf(item.content)}</small>`}`},
     {title: t("Status"), class: "outbox-status", cell: item => html`<${Status} item=${item} />`},
     {title: t("Tag"), cell: item => item.tag && html`<button type="button" class="badge outbox-tag" title=${t("Show only this tag")}
@@ -77,19 +78,20 @@ function Items({me, cliente, query, version, schedule}) {
   ];
 
   const options = [...Object.entries(states).map(([value, {filter}]) => ({value, label: filter})), {value: "", label: t("All|messages")}];
-  const narrowed = state === unsent ? t("Failed or expired") : results[result] ?? (error && causeOf({code: error}));
+  const narrowed = state === unsent ? t("Failed or expired") : results[result] ?? followUps[result] ?? (error && causeOf({code: error}));
   return html`
     <div class="toolbar">
       <${Segmented} id="outbox-states" label=${t("Status")} value=${narrowed ? null : state} options=${options} onChange=${setState} />
       <${SearchInput} id="outbox-tag" label=${t("Filter by exact tag")} maxlength="128" value=${typed} onInput=${setTyped} />
       <div class="outbox-add row">
-        <${Button} id="outbox-csv" icon="download" label=${t("Download CSV")} onClick=${() => saveCSV(cliente, filter)} />
+        <${Menu} id="outbox-csv" label=${t("Download CSV")} items=${csvDownloads(cliente, filter)}>CSV<//>
         ${schedule}
       </div>
     </div>
     ${narrowed && html`<${Notice} id="outbox-filter" tone="neutral" title=${t("Showing only: {filter}", {filter: narrowed})}
       action=${html`<${Button} small onClick=${() => setState("")}>${t("Show all")}<//>`}>
       ${state === unsent && html`<p>${t("Direct sends aren't listed here. Their callers got the error in the response.")}</p>`}
+      ${followUps[result] && html`<p>${t("People who have answered or opted out aren't listed.")}</p>`}
     <//>`}
     <div class="stack" id="outbox"><${Async} of=${pages}>${(/** @type {Item[]} */ items) => html`
       ${items.length > 0 && html`

@@ -19,6 +19,9 @@ export const results = {
   delivered: t("Delivered|items"), read: t("Read|items"), answered: t("Answered|items"), opted_out: t("Opted out|items"),
 };
 
+/** The names of the sent items whose recipients have neither answered nor opted out. @type {Record<string, string>} */
+export const followUps = {undelivered: t("Not delivered|items"), unread: t("Not read|items"), unanswered: t("Not answered|items")};
+
 /** @type {Record<string, string>} */
 const acks = {DEVICE: t("Delivered|message"), READ: t("Read|message"), PLAYED: t("Played|message")};
 
