@@ -122,6 +122,21 @@ func TestConsoleEditsOptOuts(t *testing.T) {
 	f.call("GET", "/opt-outs/"+ben, nil, http.StatusNotFound, nil)
 }
 
+func TestConsoleWarnsOfOptOutsThatMayProtectNobody(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	f := joinShared(t, cluster.SQLite, 1).withOutbox()
+	eva := f.hearHidden()
+
+	b := f.browse(f.node, "/#/accounts/"+f.c.String()+"/optouts")
+	b.run(chromedp.Click("#add-opt-outs"), chromedp.SendKeys("dialog textarea", "(11) 98888-0007"+kb.Enter+eva),
+		chromedp.Click("dialog [type=submit]"))
+	b.waitText("opt-out-warnings", "(11) 98888-0007 is stored as +11988880007.")
+	b.waitText("opt-out-list-warning", "hide their number")
+	b.waitScript(`document.querySelector("dialog textarea").value === "(11) 98888-0007"`)
+	b.clickButton("dialog", "Close")
+}
+
 func TestInboxSchedulesAFileAndCountsUnreadMessages(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()

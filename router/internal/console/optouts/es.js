@@ -5,9 +5,11 @@ export default {
   "Added by you": "Agregado por ti",
   "Added: {added}. Already listed: {listed}.": "Agregados: {added}. Ya estaban: {listed}.",
   "Check a full number": "Consultar un número completo",
+  "Close": "Cerrar",
   "Hidden number": "Número oculto",
   "Include the country code.": "Incluye el código de país.",
   "No one has opted out": "Nadie se dio de baja",
+  "Numbers that may protect nobody: {n}": "Números que quizá no protejan a nadie: {n}",
   "One per line. You can paste a column from a spreadsheet.": "Uno por línea. Puedes pegar una columna de una hoja de cálculo.",
   "Opt-out removed.": "Se quitó la baja.",
   "Opt-outs": "Bajas",
@@ -18,11 +20,15 @@ export default {
   "Remove {name}": "Quitar a {name}",
   "Remove {name} from the list?": "¿Quitar a {name} de la lista?",
   "Since|optout": "Desde",
+  "Some people may still get messages.": "Algunas personas podrían seguir recibiendo mensajes.",
   "Source": "Origen",
   "The account can then write to this person again. Do this only if they have asked for it.":
     "La cuenta podrá volver a escribirle a esta persona. Hazlo solo si te lo pidió.",
   "The lines that remain aren't valid numbers. Check their country code, or start them with +.":
     "Las líneas que quedan no son números válidos. Revisa el código de país, o empiézalas con +.",
+  "They are on the list. If one is wrong, correct it or choose its country below, and add it again.":
+    "Están en la lista. Si alguno es incorrecto, corrígelo o elige su país abajo, y agrégalo de nuevo.",
   "This number isn't on the list": "Este número no está en la lista",
   "Wrote a keyword": "Escribió una palabra clave",
+  "{input} is stored as {phone}.": "{input} se guardó como {phone}.",
 };

@@ -1,45 +1,73 @@
 // The dialog that adds pasted numbers to the opt-out list.
 import {request} from "../lib/api.js";
 import {CountryField, defaultCountry} from "../lib/country.js";
-import {formatCount} from "../lib/format.js";
+import {formatCount, formatPhone} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
-import {Dialog, Field, Form, toast} from "../lib/ui.js";
+import {Dialog, Field, Form, Notice, toast} from "../lib/ui.js";
+
+/** @typedef {import("#api").OptOutImportResult} Result */
 
 const numbersPerRequest = 10_000;
 
 /** @param {{cliente: string, onAdded: () => unknown, onClose: () => void}} props */
 export function PasteDialog({cliente, onAdded, onClose}) {
   const [text, setText] = useState("");
+  const [doubtful, setDoubtful] = useState(/** @type {Result[]} */ ([]));
+  const [listWarning, setListWarning] = useState("");
+  const hasWarnings = doubtful.length > 0 || listWarning !== "";
 
   async function submit() {
     const numbers = text.split(/[\n,;\t]/).map(part => part.trim().replace(/^['"]+|"$/g, "")).filter(Boolean);
-    /** @type {import("#api").OptOutImportResult[]} */
+    /** @type {Result[]} */
     let results = [];
+    let warning = "";
     for (let i = 0; i < numbers.length; i += numbersPerRequest) {
       const body = {numbers: numbers.slice(i, i + numbersPerRequest), default_country: defaultCountry()};
-      results = results.concat((await request("POST", "opt-outs", {cliente, body}).finally(onAdded)).results);
+      const response = await request("POST", "opt-outs", {cliente, body}).finally(onAdded);
+      results = results.concat(response.results);
+      warning ||= response.warning ?? "";
     }
+
+    const warned = results.filter(r => r.warning);
+    setDoubtful(warned);
+    setListWarning(warning);
 
     const inputs = (/** @type {string} */ result) => results.filter(r => r.result === result).map(r => r.input);
     const summary = t("Added: {added}. Already listed: {listed}.",
       {added: formatCount(inputs("added").length), listed: formatCount(inputs("already_listed").length)});
+    setText(results.filter(r => r.result === "invalid" || r.warning).map(r => r.input).join("\n"));
     if (inputs("invalid").length > 0) {
-      setText(inputs("invalid").join("\n"));
       throw new Error(`${summary} ${t("The lines that remain aren't valid numbers. Check their country code, or start them with +.")}`);
     }
-    onClose();
+    if (!warning && warned.length === 0) onClose();
     toast(summary);
   }
 
   return html`<${Dialog} title=${t("Add numbers")} description=${t("People on this list get no messages from this account.")}
     onClose=${onClose}>
-    <${Form} submit=${t("Add to the list")} onSubmit=${submit} onCancel=${onClose}>
+    <${Form} submit=${t("Add to the list")} onSubmit=${submit} onCancel=${onClose} dismiss=${hasWarnings ? t("Close") : undefined}>
+      ${doubtful.length > 0 && html`<${DoubtfulNumbers} results=${doubtful} />`}
+      ${listWarning && html`<${Notice} id="opt-out-list-warning" tone="warn" role="alert" title=${t("Some people may still get messages.")}>
+        <p lang="en">${listWarning}</p>
+      <//>`}
       <${Field} label=${t("Phone numbers")} hint=${t("One per line. You can paste a column from a spreadsheet.")}>
-        <textarea name="numbers" required rows="8" value=${text}
+        <textarea name="numbers" required rows=${hasWarnings ? 3 : 8} value=${text}
           onInput=${(/** @type {{currentTarget: HTMLTextAreaElement}} */ e) => setText(e.currentTarget.value)}></textarea>
       <//>
       <${CountryField} />
     <//>
+  <//>`;
+}
+
+/** DoubtfulNumbers shows the numbers that were stored with a warning. @param {{results: Result[]}} props */
+function DoubtfulNumbers({results}) {
+  const title = t("Numbers that may protect nobody: {n}", {n: formatCount(results.length)});
+  return html`<${Notice} id="opt-out-warnings" tone="warn" role="alert" title=${title}>
+    <p>${t("They are on the list. If one is wrong, correct it or choose its country below, and add it again.")}</p>
+    <ul class="plain optouts-warnings" tabindex="0" aria-label=${title}>${results.map((r, i) => html`<li key=${i}>
+      <strong>${t("{input} is stored as {phone}.", {input: r.input, phone: formatPhone(r.phone) || t("Hidden number")})}</strong>
+      <p lang="en">${r.warning}</p>
+    </li>`)}</ul>
   <//>`;
 }
