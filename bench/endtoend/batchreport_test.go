@@ -112,5 +112,9 @@ func TestBatchListsThePeopleToFollowUp(t *testing.T) {
 				t.Errorf("%s: got %v, want %v", result, got, want)
 			}
 		}
+
+		// A person keeps their number in the list if the account forgets whose LID their chat has.
+		change("UPDATE messages SET chat = '1@lid' WHERE message_id = '%s'", id)
+		f.waitBody(f.c, "/outbox?result=unanswered", `"phone":"`+reader+`"`)
 	})
 }
