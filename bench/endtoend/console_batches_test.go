@@ -79,6 +79,29 @@ func TestConsolePausesABatchAndLinksItsCounts(t *testing.T) {
 	}
 }
 
+func TestConsoleListsAndDownloadsThePeopleToFollowUp(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	f := joinShared(t, cluster.SQLite, 1).withOutbox()
+	ben := f.addPhone("<b>Ben</b>")
+	f.hear(ben, "Any offers?")
+	for _, to := range []string{ben, f.ana} {
+		f.waitItem(f.enqueue(textTo(to, "offer", object{"tag": "offers"})).ID, "sent")
+	}
+	f.hear(f.ana, "Yes, please")
+
+	b := f.browse(f.node, "/#/accounts/"+f.c.String()+"/batches")
+	b.run(chromedp.Click(`#batches [href$="result=unanswered"]`), chromedp.WaitVisible("#outbox tbody tr:only-child"))
+	b.waitText("outbox-filter", "Not answered")
+	b.waitText("outbox", "<b>Ben</b>")
+
+	// The page keeps the file instead of saving it.
+	b.waitScript(`!!(URL.createObjectURL = file => void file.text().then(text => window.saved = text))`)
+	b.waitScript(`!!(HTMLAnchorElement.prototype.click = () => {})`)
+	b.chooseFromMenu(`*[@id="outbox-csv"]`, "Download CSV with semicolons")
+	b.waitScript(`!!window.saved?.includes(";<b>Ben</b>;") && !saved.includes("` + f.ana + `")`)
+}
+
 func TestConsoleEditsOptOuts(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
@@ -97,6 +120,21 @@ func TestConsoleEditsOptOuts(t *testing.T) {
 	b.clickButton("dialog", "Remove opt-out")
 	b.waitText("opt-outs", "No one has opted out")
 	f.call("GET", "/opt-outs/"+ben, nil, http.StatusNotFound, nil)
+}
+
+func TestConsoleWarnsOfOptOutsThatMayProtectNobody(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	f := joinShared(t, cluster.SQLite, 1).withOutbox()
+	eva := f.hearHidden()
+
+	b := f.browse(f.node, "/#/accounts/"+f.c.String()+"/optouts")
+	b.run(chromedp.Click("#add-opt-outs"), chromedp.SendKeys("dialog textarea", "(11) 98888-0007"+kb.Enter+eva),
+		chromedp.Click("dialog [type=submit]"))
+	b.waitText("opt-out-warnings", "(11) 98888-0007 is stored as +11988880007.")
+	b.waitText("opt-out-list-warning", "hide their number")
+	b.waitScript(`document.querySelector("dialog textarea").value === "(11) 98888-0007"`)
+	b.clickButton("dialog", "Close")
 }
 
 func TestInboxSchedulesAFileAndCountsUnreadMessages(t *testing.T) {
