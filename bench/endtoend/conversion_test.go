@@ -273,3 +273,16 @@ func TestNodeWithoutFFmpegSendsWhatNeedsNoConversion(t *testing.T) {
 		t.Errorf("the node logged %d times that it has no ffmpeg, want once", n)
 	}
 }
+
+func TestRecordingsWithAnID3TagPlay(t *testing.T) {
+	t.Parallel()
+	f := startCluster(t, 1, cluster.Options{Nodes: 1, Embedded: true}).withOutbox()
+	tag := "ID3\x04\x00\x00\x00\x00\x00\x20" + strings.Repeat("\x00", 0x20)
+	for name, want := range map[string]string{"a.aac": "audio/aac", "a.flac": "audio/mp4", "a.wav": "audio/mp4", "a.opus": "audio/mp4"} {
+		m := f.waitFile(f.postAuto("/send", append([]byte(tag), f.generate(name, tone)...), "audio"))
+		f.wantPlayable(m)
+		if m.File.Mimetype != want {
+			t.Errorf("%s arrived as %s, want %s", name, m.File.Mimetype, want)
+		}
+	}
+}

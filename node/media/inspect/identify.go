@@ -8,8 +8,6 @@ import (
 	"io"
 	"math/bits"
 	"time"
-
-	"github.com/gabriel-vasile/mimetype"
 )
 
 // Identity describes a file in any format, whether or not phones can show it.
@@ -35,7 +33,7 @@ func Identify(ctx context.Context, f io.ReaderAt, size int64) (Identity, error) 
 	if err != nil {
 		return Identity{}, err
 	}
-	c := readContent(in, mimetype.Detect(head))
+	c := readContent(in, detect(in, head))
 	id := Identity{Mimetype: c.mimetype, Width: c.width, Height: c.height, Duration: c.duration, Animated: c.animated}
 	id.Type = c.defaultType(size)
 	if id.Duration == 0 {

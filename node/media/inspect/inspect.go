@@ -12,8 +12,6 @@ import (
 	"fmt"
 	"io"
 	"time"
-
-	"github.com/gabriel-vasile/mimetype"
 )
 
 // Type is how a file is shown in a chat.
@@ -76,7 +74,7 @@ func File(ctx context.Context, f io.ReaderAt, size int64, opts Options) (Info, e
 	if err != nil {
 		return Info{}, err
 	}
-	detected := mimetype.Detect(head)
+	detected := detect(in, head)
 	c := readContent(in, detected)
 	t := opts.Type
 	if t == "" {

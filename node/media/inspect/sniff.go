@@ -5,10 +5,32 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/gabriel-vasile/mimetype"
 )
+
+// taggedFormats lists the formats other than MP3 in front of which programs write ID3 tags.
+var taggedFormats = []string{"audio/aac", "audio/flac", "audio/wav", "audio/ogg"}
+
+// maxLeadingTags limits the ID3 tags that detect skips. Some programs add a tag without removing the previous one.
+const maxLeadingTags = 8
+
+// detect returns the type of a file that begins with head. Package mimetype alone takes every file with an ID3 tag for an MP3.
+func detect(in *io.SectionReader, head []byte) *mimetype.MIME {
+	rest := head
+	var at int64
+	for tags := 0; tags < maxLeadingTags && id3Size(rest) > 0; tags++ {
+		at += int64(id3Size(rest))
+		rest, _ = readHead(io.NewSectionReader(in, at, max(0, in.Size()-at))) // checkIntact reports a file that ends here
+	}
+
+	if found := mimetype.Detect(rest); at == 0 || slices.ContainsFunc(taggedFormats, found.Is) {
+		return found
+	}
+	return mimetype.Detect(head)
+}
 
 // formatOfContent returns the format of a file according to its bytes. head is its beginning, and detected is package
 // mimetype's result for head.

@@ -41,8 +41,8 @@ func audioDuration(in *io.SectionReader, kind string) (length time.Duration, isJ
 		size, duration := next(head)
 		if kind == "audio/mpeg" {
 			isJoined = isJoined || length > 0 && startsMP3(begin)
-			size = cmp.Or(size, tagSize(begin))
 		}
+		size = cmp.Or(size, tagSize(begin))
 		if size == 0 {
 			break
 		}
@@ -77,12 +77,17 @@ func tagSize(head []byte) int {
 	return id3Size(head)
 }
 
-// id3Size returns the size of the tag at the start of an MP3 file, given its first 10 bytes. Each byte of the length holds 7 bits.
+// id3Size returns the size of the tag at the start of a file, given its first 10 bytes. Each byte of the length holds 7 bits.
 func id3Size(start []byte) int {
 	if len(start) < 10 || string(start[:3]) != "ID3" {
 		return 0
 	}
-	return 10 + int(start[6]&127)<<21 + int(start[7]&127)<<14 + int(start[8]&127)<<7 + int(start[9]&127)
+
+	framing := 10
+	if hasFooter := start[3] == 4 && start[5]&0x10 != 0; hasFooter {
+		framing = 20
+	}
+	return framing + int(start[6]&127)<<21 + int(start[7]&127)<<14 + int(start[8]&127)<<7 + int(start[9]&127)
 }
 
 // maxTags is how many bytes of metadata may follow the last frame.

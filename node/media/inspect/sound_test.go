@@ -36,3 +36,22 @@ func TestAudioDuration(t *testing.T) {
 		}
 	}
 }
+
+func TestID3TagDoesNotHideTheFormat(t *testing.T) {
+	cover := frames(1, 10+1<<14, []byte("ID3\x03\x00\x00\x00\x01\x00\x00")...)
+	withFooter := []byte("ID3\x04\x00\x10\x00\x00\x00\x003DI\x04\x00\x10\x00\x00\x00\x00")
+	for kind, file := range map[string][]byte{
+		"audio/mpeg": frames(100, 417, 0xff, 0xfb, 0x90, 0x44),
+		"audio/aac":  frames(100, 200, 0xff, 0xf1, 0x50, 0x80, 200>>3, 0x1f, 0xfc),
+		"audio/flac": frames(1, 100, []byte("fLaC\x00\x00\x00\x22")...),
+	} {
+		want, _ := Identify(t.Context(), bytes.NewReader(file), int64(len(file)))
+		for _, tags := range [][]byte{cover, withFooter, slices.Concat(cover, cover)} {
+			tagged := slices.Concat(tags, file)
+			got, err := Identify(t.Context(), bytes.NewReader(tagged), int64(len(tagged)))
+			if sent := inspect(t, tagged, Options{}); err != nil || got != want || sent.Mimetype != kind {
+				t.Errorf("after %d bytes of tags: got %+v, sent as %s, %v; want %+v", len(tags), got, sent.Mimetype, err, want)
+			}
+		}
+	}
+}

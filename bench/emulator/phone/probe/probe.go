@@ -71,7 +71,13 @@ func File(r *io.SectionReader) (Info, error) {
 		return Info{AudioCodec: "amr"}, nil
 	case has(0, "\xff\xf1"), has(0, "\xff\xf9"):
 		return Info{AudioCodec: "aac"}, nil
-	case has(0, "ID3"), has(0, "\xff\xfb"), has(0, "\xff\xf3"), has(0, "\xff\xe3"):
+	case has(0, "ID3") && len(head) >= 10: // a tag can precede any format
+		end := 10 + int64(head[6])<<21 + int64(head[7])<<14 + int64(head[8])<<7 + int64(head[9])
+		if info, err := File(io.NewSectionReader(r, end, max(0, r.Size()-end))); info.Format != "" || info.AudioCodec != "" {
+			return info, err
+		}
+		return Info{AudioCodec: "mp3"}, nil
+	case has(0, "\xff\xfb"), has(0, "\xff\xf3"), has(0, "\xff\xe3"):
 		return Info{AudioCodec: "mp3"}, nil
 	}
 	return Info{}, nil
