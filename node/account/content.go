@@ -31,6 +31,10 @@ type File struct {
 	// ExpectedBy is the time until which a 404 from URL only means that the file is still being uploaded there.
 	ExpectedBy time.Time `json:"ExpectedBy,omitzero"`
 
+	// AutoType means that Type is only a guess from the name of URL. Sending replaces it with the type that suits the download. The
+	// request's hash covers the guess.
+	AutoType bool `json:"-"`
+
 	// OwnOnly restricts Of and MediaID to files that the account uploaded or sent, because the caller may not read received messages.
 	OwnOnly bool `json:"-"`
 

@@ -24,6 +24,7 @@ type storedMessage struct {
 type storedFile struct {
 	Disposition []byte `json:"disposition,omitempty"` // a header, which need not be UTF-8
 	OwnOnly     bool   `json:"own_only,omitempty"`
+	AutoType    bool   `json:"auto_type,omitempty"`
 }
 
 // filesOf returns the files of a message, followed by the image of its link preview.
@@ -42,7 +43,7 @@ func encodeMessage(m *account.Message) ([]byte, error) {
 		s.QuoteGroups = m.ReplyTo.ReadableGroups
 	}
 	for _, f := range filesOf(m) {
-		s.Files = append(s.Files, storedFile{[]byte(f.Disposition), f.OwnOnly})
+		s.Files = append(s.Files, storedFile{[]byte(f.Disposition), f.OwnOnly, f.AutoType})
 	}
 	for _, card := range m.Contacts {
 		s.NameFromCard = append(s.NameFromCard, card.NameFromCard)
@@ -64,6 +65,7 @@ func decodeMessage(data []byte) (account.Message, error) {
 	}
 	for i, f := range files {
 		f.Disposition, f.OwnOnly = string(s.Files[i].Disposition), s.Files[i].OwnOnly
+		f.AutoType = s.Files[i].AutoType
 	}
 	for i := range m.Contacts {
 		m.Contacts[i].NameFromCard = s.NameFromCard[i]
