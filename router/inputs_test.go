@@ -88,7 +88,7 @@ func TestBodyThatNarrowsOrReversesARouteIsRejected(t *testing.T) {
 	}
 
 	for _, row := range [][3]string{
-		{"DELETE /chats/5491100000001/messages", `{"chat":"5491100000001@c.us","reason":"spam","cliente_id":51}`, "chat, cliente_id, reason"},
+		{"DELETE /chats/5491100000001/messages", `{"chat":"5491100000001@c.us","confirm":true,"cliente_id":51}`, "chat, cliente_id, confirm"},
 		{"DELETE /chats/5491100000001/messages", `{}`, ""},
 		{"PUT /contacts/5491100000001/block", `{"blocked":true,"message_id":"X"}`, "blocked, message_id"},
 		{"DELETE /contacts/5491100000001/block", `{"blocked":false}`, "blocked"},
@@ -98,6 +98,34 @@ func TestBodyThatNarrowsOrReversesARouteIsRejected(t *testing.T) {
 		}
 	}
 	n.want(200, "", "POST /connect", `{"dry_run":true}`)
+}
+
+func TestSweepingRouteRejectsWhatMaySelectItems(t *testing.T) {
+	t.Parallel()
+	n := startEffects(t)
+	const chat = "DELETE /chats/5491100000001"
+	for _, request := range []string{
+		chat, chat + "/messages", "DELETE /labels/1", "DELETE /outbox?tag=a", "DELETE /contacts/5491100000001/data", "DELETE /session",
+		"DELETE /stories/3EB0A", "POST /groups/1@g.us/leave", "POST /webhooks/1/redrive",
+	} {
+		for _, body := range []string{
+			`{"id":""}`, `{"id":null}`, `id=`, `[]`, `{"wamid":"X"}`, `{"until":""}`, `{"limit":1}`, `{"sender":"5491100000001"}`,
+		} {
+			n.want(400, "nothing was done", request, body)
+		}
+	}
+
+	for _, request := range []string{
+		chat + "/messages/", chat + "/messages//", chat + "/messages/%2F", "DELETE /outbox/?tag=a", "DELETE /contacts/5491100000001/data/",
+		"DELETE /session/", "POST /groups/1@g.us/leave/", "POST /webhooks/1/redrive/",
+	} {
+		n.want(400, "ends with a slash", request, "")
+	}
+	n.wantEffect("")
+
+	n.want(204, "", chat+"/", "null")
+	n.want(202, "", "POST /outbox", `{"to":"5491100000001","message":"a","tag":"a"}`)
+	n.want(200, "", "DELETE /outbox?tag=a", `{"tag":"a","default_country":"AR"}`)
 }
 
 func TestMisnamedScheduleIsRejectedUnlessItIsARetry(t *testing.T) {

@@ -340,7 +340,7 @@ func TestOutboxItemsAreCanceled(t *testing.T) {
 		code int
 		want string
 	}{
-		{"", 400, "tag is required"}, {"/", 400, "tag is required"}, {"?tag=x&tag=y", 400, "only one value"},
+		{"", 400, "tag is required"}, {"/", 400, "ends with a slash"}, {"?tag=x&tag=y", 400, "only one value"},
 		{"/out_51_d", 200, `"state":"canceled"`}, {"/out_51_d", 200, `"state":"canceled"`}, {"/out_51_b", 200, `"state":"failed"`},
 		{"/out_51_a", 409, "OUTBOX_ALREADY_SENT"}, {"/out_51_z", 404, "OUTBOX_ITEM_NOT_FOUND"},
 		{"?tag=x", 200, `{"canceled":1}`}, {"?tag=x", 200, `{"canceled":0}`},

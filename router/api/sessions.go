@@ -33,7 +33,7 @@ func (h *Handler) sessionRoutes() []call.Action {
 		{Name: "restart", Route: "POST /session/restart", Scope: keys.Control, Number: 8, Flags: command, Owner: h.Command(&account.Restart{})},
 		{Name: "logout", Route: "POST /session/logout", Scope: keys.Control, Number: 12, Flags: known | call.Slow,
 			Owner: h.Logout, Local: h.ForwardIfExists},
-		{Name: "delete", Route: "DELETE /session", Scope: keys.Control, Number: 13, Flags: known | call.Slow | call.Deletes,
+		{Name: "delete", Route: "DELETE /session", Scope: keys.Control, Number: 13, Flags: known | call.Slow | call.Deletes | call.Sweeping,
 			Owner: h.Delete, Local: h.deleteAndCheckKeys},
 	}
 }

@@ -63,7 +63,7 @@ const (
 	NeedsCredential                    // needs Request.Credential
 	Nests                              // runs other actions through Request.Caller
 	Replays                            // stores its Idempotency-Key, and its handler applies Request.RejectUnlessRetry
-	Sweeping                           // has no body and affects many items at once, so a body that selects some of them is a mistake
+	Sweeping                           // has no body and affects many items at once, so whatever may select some of them is rejected
 	TakesCountry                       // default_country applies to the field or parameter to, or to the number in the path
 	SignedByChatwoot                   // needs the arguments ChatwootSignature and ChatwootTimestamp
 	TextInPath                         // the final wildcard is a caller's text, whose slashes and dots must not be normalized

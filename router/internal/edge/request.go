@@ -89,6 +89,9 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 	if resp, ok := s.parameters(ctx, req, h, args); !ok {
 		return resp
 	}
+	if mayLackID(action, path) {
+		req.RejectUnlessRetry("The path ends with a slash, as if an ID were missing, so nothing was done; omit it for " + action.Route)
+	}
 	s.addCallerInfo(ctx, req, h)
 	h.isPrivate = true
 	if req.Grant != nil {
@@ -154,6 +157,11 @@ func trimmed(path []byte) []byte {
 		return []byte("/")
 	}
 	return path
+}
+
+// mayLackID reports whether a request that affects many items may have been meant for one, as in /chats/N/messages/$ID with an empty ID.
+func mayLackID(action *call.Action, path []byte) bool {
+	return action.Flags&call.Sweeping != 0 && !strings.HasSuffix(action.Route, "}") && bytes.HasSuffix(path, []byte("/"))
 }
 
 // notFound returns 404, or 405 if the path exists with another method.

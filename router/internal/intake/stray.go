@@ -30,14 +30,12 @@ var (
 	// confirmations must be true, and restraints false or empty.
 	confirmations = strings.Fields(`all confirm confirmed deleteforeveryone everyone foreveryone reject`)
 	restraints    = strings.Fields(`deleteforme dryrun duration forme keepdata keephistory keepmessages onlyforme onlylocal until`)
-	// selectors choose some of the items that an action with call.Sweeping affects.
-	selectors = regexp.MustCompile(`message|msg|event|after|before|since|older|newer|^(chat|chatid|cliente|count|day|except|exclude|` +
-		`filter|from|fromme|id|item|key|limit|number|only|participant|phone|sender|sequence|state|tag|to|type)s?$`)
 )
 
 // takeStrayBody removes the body from a request whose route takes none, and returns its fields.
 func takeStrayBody(req *call.Request) fields {
 	stray, isReadable := readStrayBody(bytes.TrimSpace(req.Body))
+	isSweeping := req.Action.Flags&call.Sweeping != 0
 	req.Body = nil
 
 	method, _, _ := strings.Cut(req.Action.Route, " ")
@@ -45,11 +43,11 @@ func takeStrayBody(req *call.Request) fields {
 		return stray
 	}
 
-	if !isReadable && req.Action.Flags&call.Sweeping != 0 {
+	if isSweeping && !isReadable {
 		req.RejectUnlessRetry(req.Action.Route + " takes no body, and can't be limited to some items; nothing was done")
 	}
 	for _, name := range slices.Sorted(maps.Keys(stray)) {
-		if contradicts(req, method, name, stray[name]) {
+		if contradicts(req, method, name, stray[name]) || isSweeping && !isUnderstood(req, name, stray[name]) {
 			req.RejectUnlessRetry(fmt.Sprintf("%s can't do what the field %.64q asks for, so nothing was done; use another route or method",
 				req.Action.Route, name))
 		}
@@ -64,7 +62,7 @@ var urlEncoded = regexp.MustCompile(`^[\w%.\[\]-]+=`)
 func readStrayBody(body []byte) (stray fields, ok bool) {
 	if !urlEncoded.Match(body) {
 		stray, err := jsonbody.Object(body)
-		return stray, err == nil || !jsonbody.HasContent(body)
+		return stray, err == nil || jsonbody.IsEmpty(body)
 	}
 
 	form, err := url.ParseQuery(string(body))
@@ -102,10 +100,21 @@ func contradicts(req *call.Request, method, name string, raw json.RawMessage) bo
 		return isFalse || strings.EqualFold(text, "no")
 	case slices.Contains(restraints, bare):
 		return !isFalse && jsonbody.HasContent(raw)
-	case selectors.MatchString(bare) && req.Action.Flags&call.Sweeping != 0:
-		return !slices.ContainsFunc(req.Args, func(a call.Arg) bool { return isSame(text, a.Value) })
 	}
 	return false
+}
+
+// isUnderstood reports whether a field is known not to select items. An empty one may come from a variable that wasn't set.
+func isUnderstood(req *call.Request, name string, raw json.RawMessage) bool {
+	switch bare := jsonbody.BareName(name); {
+	case name == "cliente_id", bare == jsonbody.BareName(countryField):
+		return true
+	case req.HasArg(name):
+		return isSame(jsonbody.Literal(raw), req.Arg(name))
+	default:
+		_, isBool := jsonbody.Bool(raw)
+		return isBool && (slices.Contains(confirmations, bare) || slices.Contains(restraints, bare))
+	}
 }
 
 // isSame reports whether two texts are spellings of one value.
