@@ -68,3 +68,34 @@ func TestNodeChoosesTheTypeOfAFile(t *testing.T) {
 		f.wantError("POST", "/send", f.fileRequest("auto", nil, object{"file": file}), http.StatusBadRequest, "INVALID_REQUEST")
 	}
 }
+
+func TestContentOfAURLDecidesItsType(t *testing.T) {
+	t.Parallel()
+	f := startCluster(t, 1, cluster.Options{Nodes: 1, Embedded: true, NodeArgs: []string{cluster.FilesPrivate}}).withOutbox()
+	files := map[string][]byte{
+		"/sound.mp4": f.generate("sound.mp4", tone), "/wide.webp": samples.WebP(600, 400, true, 1000), "/photo": samples.JPEG(40, 30, 1),
+		"/login.jpg": []byte("<!DOCTYPE html><html><body>Log in</body></html>"),
+	}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _, _ = w.Write(files[r.URL.Path]) }))
+	defer server.Close()
+	from := func(path string) object { return object{"to": f.ana, "file": object{"url": server.URL + path}} }
+
+	for path, want := range map[string]string{"/sound.mp4": "audio", "/wide.webp": "document", "/photo": "image"} {
+		f.wantShownAs(f.postAuto("/send", nil, want, from(path)), want)
+	}
+	f.wantShownAs(f.postAuto("/send", nil, "document", from("/sound.mp4"), object{"caption": "Listen"}), "document")
+	f.wantShownAs(f.waitItem(f.postAuto("/outbox", nil, "video", from("/sound.mp4")), "sent").MessageID, "audio")
+	f.wantUnsupported(f.fileRequest("auto", nil, from("/login.jpg")), "login page")
+	f.wantUnsupported(f.fileRequest("auto", nil, from("/wide.webp"), object{"view_once": true}), "animated")
+
+	call := object{"jsonrpc": "2.0", "id": "1", "method": "tools/call", "params": object{"name": "send_message", "arguments": from("/photo")}}
+	result, _ := f.doKeyed(f.node, keyedRequest{"mcp", "POST", "/mcp", call})
+	f.wantShownAs(result.Result.StructuredContent.MessageID, "image")
+
+	// Stored hashes cover the type that the name suggests.
+	first, _ := f.doKeyed(f.node, keyedRequest{"k", "POST", "/send", f.fileRequest("document", nil, from("/photo"))})
+	retry, _ := f.doKeyed(f.node, keyedRequest{"k", "POST", "/send", f.fileRequest("auto", nil, from("/photo"))})
+	if retry.MessageID != first.MessageID {
+		t.Errorf("the retry got %+v, want %+v", retry, first)
+	}
+}

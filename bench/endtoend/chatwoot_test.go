@@ -81,14 +81,15 @@ func (b *bridgeFixture) sendsWhatAgentsWrite() {
 
 	b.answer(deskMessage{Conversation: conversation, Content: "**Yes**\\\nit is", Attributes: object{"in_reply_to": question}})
 	files := b.answer(deskMessage{Conversation: conversation, Content: "Your invoice", Files: []fakechatwoot.File{
-		{Name: "note.ogg", Data: samples.OggOpus(150, 312), NotFound: 1}, {Name: "factura 7.pdf", Data: []byte("%PDF-1.4\n%%EOF\n")},
+		{Name: "note.ogg", Data: samples.OggOpus(150, 312), NotFound: 1},
+		{Name: "factura 7.webp", Data: samples.WebP(600, 400, true, 1000)}, // only its content shows that it can't be an image
 	}})
 	b.answer(deskMessage{
 		Conversation: conversation, Type: "template", ContentType: "input_select", Content: "Pick one", IsAutomatic: true,
 		Attributes: object{"items": []object{{"title": "Red", "value": "r"}, {"title": "Blue", "value": "b"}}},
 	})
 	shown := b.wantChat(ben, "Welcome", "*Yes*\nit is", "", "Your invoice", "Pick one\n\n1. Red\n2. Blue")
-	if shown[1].ReplyTo == nil || shown[2].File == nil || shown[3].File.Filename != "factura 7.pdf" || b.pausedUntil(ben).IsZero() {
+	if shown[1].ReplyTo == nil || shown[2].File == nil || shown[3].File.Filename != "factura 7.webp" || b.pausedUntil(ben).IsZero() {
 		b.t.Errorf("got %+v, want a quotation, two files and a paused bot", shown)
 	}
 

@@ -34,34 +34,30 @@ func (h *Handler) WithAutoType(ctx context.Context, req *call.Request, handle fu
 	if err != nil {
 		return RejectError(req, err)
 	}
-	name := []byte(strconv.Quote(string(chosen)))
-	in["type"] = name
+	in["type"] = []byte(strconv.Quote(string(chosen)))
 
 	resolved := *req
+	resolved.Set(call.ChosenType, string(chosen))
 	if resolved.Body, err = json.Marshal(in); err != nil {
 		panic(err) // in was decoded from JSON
 	}
 
 	resp := handle(&resolved)
 	if fields, ok := bytes.CutSuffix(resp.Body, []byte("}")); ok && resp.Status < http.StatusMultipleChoices {
-		resp.Body = fmt.Appendf(nil, `%s,"type":%s}`, fields, name)
+		resp.Body = fmt.Appendf(nil, `%s,"type":%q}`, fields, resolved.Arg(call.ChosenType))
 	}
 	return resp
 }
 
 // ChooseType returns the type that suits the file of a request to POST /send. A URL is downloaded only when the message leaves, so its
-// name has to decide. A malformed request gets the type document, and is rejected when it is parsed.
+// type is a guess from its name. A malformed request gets the type document, and is rejected when it is parsed.
 func (h *Handler) ChooseType(ctx context.Context, req *call.Request) (inspect.Type, error) {
 	in, _ := jsonbody.Object(req.Body)
 	r := Fields{Raw: in}
 	var m account.Message
 	r.File(req, &m, "")
 
-	programs := h.Converters
-	if convert.ModeOf(Field[*bool](&r, "convert", "true or false")) == convert.Never {
-		programs = convert.Programs{}
-	}
-
+	programs := h.Converters.For(convert.ModeOf(Field[*bool](&r, "convert", "true or false")))
 	switch f := m.File; {
 	case r.Problem != "":
 		return inspect.Document, nil

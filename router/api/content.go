@@ -111,6 +111,7 @@ func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.M
 	}
 	for f := range m.Files() {
 		f.ViewOnce, f.Convert = options.viewOnce, options.convert
+		f.AutoType = f.URL != "" && req.HasArg(call.ChosenType) && !f.ViewOnce // a document could be opened again
 	}
 	return rejected
 }

@@ -58,6 +58,9 @@ func (h *Handler) parseAndSend(ctx context.Context, req *call.Request, s account
 	}
 
 	resp := h.send(ctx, req, s, m)
+	if resp.Status == http.StatusOK && m.File != nil && m.File.AutoType {
+		req.Set(call.ChosenType, m.File.Type)
+	}
 	resp.Ignore(ignored)
 	return resp
 }

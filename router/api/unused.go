@@ -33,7 +33,7 @@ func findUnused(in map[string]json.RawMessage, m *account.Message) (u unused) {
 		if m.File.Of == nil {
 			add("file.", file, "chat", "sender")
 		}
-		if m.File.Type != "document" { // phones show a file name only for documents
+		if m.File.Type != "document" && !m.File.AutoType { // phones show a file name only for documents
 			names = []string{"filename"}
 			if m.File.Of != nil { // the file is sent as it is
 				names = append(names, "mimetype")

@@ -64,6 +64,9 @@ func (req *Request) RejectUnlessRetry(reason string) {
 	}
 }
 
+// ChosenType names an argument that only nodes set. It holds the type that has replaced auto in the body, or the one that was sent.
+const ChosenType = "chosen_type"
+
 // SharedNumbering names an argument that only nodes set. It lets the owner renumber a message's choices to continue the previous question.
 // It is not part of the body, because that would change the request's hash.
 const SharedNumbering = "shared_numbering"

@@ -11,6 +11,14 @@ import (
 // record that much in seconds, and a document would keep its GPS position.
 const maxChosenVideo = 64 << 20
 
+// For returns the programs that may convert a file in a mode.
+func (p Programs) For(mode Mode) Programs {
+	if mode == Never {
+		return Programs{}
+	}
+	return p
+}
+
 // ChooseType returns the type that suits a file's content. A file is a document if it is large or damaged, or if it needs a conversion
 // that these programs can't do. ChooseType runs no program. The error is the context's, or a read error.
 func (p Programs) ChooseType(ctx context.Context, content *io.SectionReader, hasCaption bool) (inspect.Type, error) {

@@ -141,7 +141,7 @@ func (c *callback) split(ctx context.Context) (messages []account.Message, err e
 			return nil, rejection("An attachment has no file that WhatsApp can show")
 		}
 		fileType := c.api.Converters.ChooseTypeByName(inspect.Options{SourceName: inspect.NameInURLs(u, u)}, false)
-		m := account.Message{File: &account.File{Type: string(fileType), URL: a.URL, ExpectedBy: time.Now().Add(uploadLag)}}
+		m := account.Message{File: &account.File{Type: string(fileType), AutoType: true, URL: a.URL, ExpectedBy: time.Now().Add(uploadLag)}}
 		if text.Text != "" && text.Choices == nil && api.AllowsCaption(m.File.Type) {
 			m.Text = text.Text
 			text.Text = ""

@@ -11,6 +11,7 @@ import (
 	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/lib/parse"
+	"session-manager/node/media/inspect"
 	"session-manager/router/call"
 	"session-manager/router/keys"
 )
@@ -32,12 +33,16 @@ func (c *toolCall) sendMessage(ctx context.Context) (any, error) {
 		return nil, err
 	}
 	n := call.Nested{Route: "POST /send", Key: c.args["idempotency_key"], Body: encode(body)}
+	if chosen, ok := body["type"].(inspect.Type); ok { // a type that the caller named is a string
+		n.Args = argsOf(call.ChosenType, string(chosen))
+	}
+
 	rejection := cmp.Or(checkSendAt(c.args["send_at"]), c.checkMessage(c.args["reply_to"], c.args["to"]))
 	if body["send_at"] != nil {
 		// Unlike POST /send, the outbox doesn't detect a repeated body. The same message for the same time is certainly a retry.
 		n.Route, n.Key = "POST /outbox", cmp.Or(n.Key, fmt.Sprintf("mcp-%x", sha256.Sum256(n.Body)))
 		if rejection != nil { // the checks may have passed when the same call was first made
-			n.Args = argsOf(call.Rejection, rejection.Error())
+			n.Args = append(n.Args, argsOf(call.Rejection, rejection.Error())...)
 		}
 	} else if rejection != nil {
 		return nil, rejection

@@ -21,7 +21,7 @@ import (
 func (s *Service) BuildPost(
 	ctx context.Context, client *whatsmeow.Client, f *account.File, caption string,
 ) (m *waE2E.Message, handle string, err error) {
-	u, err := s.withFile(ctx, f, func(ctx context.Context, f *account.File, opts inspect.Options) (upload, error) {
+	u, err := s.withFile(ctx, f, caption, func(ctx context.Context, f *account.File, opts inspect.Options) (upload, error) {
 		prepared, err := s.prepare(ctx, f, opts)
 		if err != nil {
 			return upload{}, err

@@ -17,7 +17,7 @@ const GroupPictureSize = 640
 // session stops, so that the next owner can retry.
 func (s *Service) GroupPicture(ctx context.Context, f *account.File) ([]byte, error) {
 	var square []byte
-	_, err := s.withFile(ctx, f, func(ctx context.Context, f *account.File, _ inspect.Options) (_ upload, err error) {
+	_, err := s.withFile(ctx, f, "", func(ctx context.Context, f *account.File, _ inspect.Options) (_ upload, err error) {
 		square, err = s.squarePicture(ctx, *f)
 		return upload{}, err
 	})

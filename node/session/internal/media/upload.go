@@ -38,7 +38,7 @@ func (s *Service) BuildMessage(
 	if f.MediaID != "" {
 		return s.buildFromMediaID(ctx, client, f, caption, info)
 	}
-	u, err := s.withFile(ctx, f, func(ctx context.Context, f *account.File, opts inspect.Options) (upload, error) {
+	u, err := s.withFile(ctx, f, caption, func(ctx context.Context, f *account.File, opts inspect.Options) (upload, error) {
 		return s.uploadOnce(ctx, client, f, opts)
 	})
 	if err != nil {

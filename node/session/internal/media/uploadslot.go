@@ -3,10 +3,12 @@ package media
 import (
 	"context"
 	"errors"
+	"io"
 	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/lib/fair"
+	"session-manager/node/media/convert"
 	"session-manager/node/media/inspect"
 )
 
@@ -81,9 +83,9 @@ func (s *Service) withUploadSlot(ctx context.Context, run func(ctx context.Conte
 }
 
 // withFile is like withUploadSlot, and passes run a file that has its content, along with the options to inspect it. A file with a URL is
-// fetched before the upload slot is acquired, so that a slow server delays no uploads.
+// fetched before the upload slot is acquired, so that a slow server delays no uploads. If f.AutoType is set, withFile updates f.Type.
 func (s *Service) withFile(
-	ctx context.Context, f *account.File, run func(context.Context, *account.File, inspect.Options) (upload, error),
+	ctx context.Context, f *account.File, caption string, run func(context.Context, *account.File, inspect.Options) (upload, error),
 ) (upload, error) {
 	return s.withSlots(ctx, func(ctx context.Context) (upload, error) {
 		file, opts := *f, inspectOptions(f)
@@ -104,6 +106,16 @@ func (s *Service) withFile(
 		}
 		if err := slotsOf(ctx).upload.acquire(ctx); err != nil {
 			return upload{}, err
+		}
+
+		if f.AutoType {
+			programs := s.shared.converter.Programs.For(convert.ModeOf(f.Convert))
+			chosen, err := programs.ChooseType(ctx, io.NewSectionReader(file.Content, 0, file.Size), caption != "")
+			if err != nil {
+				return upload{}, fileError(err)
+			}
+			opts.Type = chosen
+			f.Type = string(chosen)
 		}
 		return run(ctx, &file, opts)
 	})
