@@ -59,7 +59,7 @@ const (
 
 // readRun parses a trun box. It avoids mp4.Trun, which allocates as many entries as the box claims to have.
 func readRun(in io.Reader) (r trackRun) {
-	from := bufio.NewReader(in)
+	from := bufio.NewReaderSize(in, 512) // a file may have thousands of short runs
 	var head [8]byte
 	if _, err := io.ReadFull(from, head[:]); err != nil {
 		return trackRun{}

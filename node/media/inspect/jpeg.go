@@ -14,11 +14,38 @@ type jpegHeader struct {
 	memory      float64 // bytes per pixel that the decoder needs
 }
 
+const (
+	maxSegments = 1000 // before the frame header
+	maxScans    = 64   // encoders write about 10, and a scan of a few bytes can cover the whole image
+)
+
+// scanLimiter reads a JPEG, and fails once it has seen more than maxScans.
+type scanLimiter struct {
+	from  io.Reader
+	scans int
+	last  byte
+}
+
+func (l *scanLimiter) Read(b []byte) (int, error) {
+	n, err := l.from.Read(b)
+	for _, c := range b[:n] {
+		if l.last == 0xff && c == startOfScan {
+			l.scans++
+		}
+		l.last = c
+	}
+
+	if l.scans > maxScans {
+		return 0, errors.New("the JPEG has too many scans")
+	}
+	return n, err
+}
+
 // readJPEG reads the segments up to the frame header.
 func readJPEG(in *io.SectionReader) jpegHeader {
 	h := jpegHeader{orientation: upright, memory: 20} // assume the worst case if the header can't be parsed here
 	r := bufio.NewReader(io.NewSectionReader(in, 2, in.Size()))
-	for {
+	for range maxSegments {
 		marker, segment, err := nextSegment(r)
 		if err != nil {
 			return h
@@ -36,6 +63,7 @@ func readJPEG(in *io.SectionReader) jpegHeader {
 			}
 		}
 	}
+	return h
 }
 
 // nextSegment reads one segment, which is at most 64 KB.

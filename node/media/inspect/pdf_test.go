@@ -112,6 +112,7 @@ func TestPDFPagesBoundsMemory(t *testing.T) {
 		"a reference to itself":   plainPDF("1 0 R"),
 		"deep nesting":            plainPDF(strings.Repeat("[", 8<<20)),
 		"an endless name":         plainPDF("/" + strings.Repeat("a", 32<<20)),
+		"a compressed long array": compressedPDF([]string{"[" + strings.Repeat("/", 2_000_000) + "]"}, ""),
 		"a huge number of rows":   compressedPDF(pageTree(1), "/Size 999999999999 /Root 99999999999 0 R"),
 		"huge fields":             compressedPDF(pageTree(1), "/W [999999999999 999999999999 1]"),
 		"huge rows for predictor": compressedPDF(pageTree(1), "/DecodeParms <</Predictor 12 /Columns 999999999999>>"),

@@ -18,6 +18,7 @@ type (
 const (
 	maxPDFInteger = 1<<40 - 1 // small enough that arithmetic on offsets can't overflow
 	maxPDFNesting = 32
+	maxPDFTokens  = 50_000 // for each parser; enough for a list of 16,000 pages
 
 	pdfSpace      = "\x00\t\n\f\r "
 	pdfDelimiters = "()<>[]{}/%"
@@ -27,10 +28,11 @@ const (
 type pdfParser struct {
 	r      *bufio.Reader
 	offset int64 // of the next byte
+	tokens int   // read so far
 }
 
 func newPDFParser(r io.Reader, offset int64) *pdfParser {
-	return &pdfParser{bufio.NewReaderSize(r, 1024), offset}
+	return &pdfParser{r: bufio.NewReaderSize(r, 1024), offset: offset}
 }
 
 // value reads an integer, a name, a token, an array or a dictionary.
@@ -93,9 +95,10 @@ func (p *pdfParser) skipObjectHeader() bool {
 
 func (p *pdfParser) token() any {
 	p.skipSpace()
+	p.tokens++
 	c, ok := p.next()
 	switch {
-	case !ok:
+	case !ok, p.tokens > maxPDFTokens:
 		return nil
 	case c == '/':
 		return pdfName(p.word(nil))

@@ -62,7 +62,7 @@ func readPicture(in *io.SectionReader, kind string) (picture, error) {
 
 // decodeJPEG also decodes a complete image that lacks only its end marker, as phones do.
 func decodeJPEG(r io.Reader) (image.Image, error) {
-	return jpeg.Decode(io.MultiReader(r, bytes.NewReader([]byte{0xff, endOfImage})))
+	return jpeg.Decode(io.MultiReader(&scanLimiter{from: r}, bytes.NewReader([]byte{0xff, endOfImage})))
 }
 
 // displaySize returns the width and height after the orientation is applied.

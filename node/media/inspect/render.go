@@ -20,7 +20,7 @@ import (
 	"session-manager/node/lib/fair"
 )
 
-// decodeTimeout stops decoding that could take hours: a JPEG may have any number of tiny scans that each cover the whole image.
+// decodeTimeout stops decoding that is slow although the picture is within all other limits.
 const decodeTimeout = 20 * time.Second
 
 var decodeMemory = fair.NewPool(maxMemory)
