@@ -41,12 +41,21 @@ func (c *Content) readBusiness(body any) {
 		c.setText(b.GetTitle(), b.GetDescription(), b.GetFooterText())
 		for _, section := range b.GetSections() {
 			for _, row := range section.GetRows() {
-				c.Buttons = append(c.Buttons, Button{
+				c.addButton(Button{
 					Type: "reply", ID: row.GetRowID(), Title: row.GetTitle(), Description: row.GetDescription(),
 					Section: sectionTitle(section.GetTitle()),
 				})
 			}
 		}
+	}
+}
+
+// maxButtons limits the buttons and rows of a message, because a row of two bytes can take hundreds in the event.
+const maxButtons = 1000
+
+func (c *Content) addButton(b Button) {
+	if len(c.Buttons) < maxButtons {
+		c.Buttons = append(c.Buttons, b)
 	}
 }
 
@@ -93,11 +102,11 @@ func (c *Content) readTemplate(m *waE2E.TemplateMessage) {
 	for _, button := range t.GetHydratedButtons() {
 		switch reply, link, call := button.GetQuickReplyButton(), button.GetUrlButton(), button.GetCallButton(); {
 		case reply != nil:
-			c.Buttons = append(c.Buttons, Button{Type: "reply", Title: reply.GetDisplayText(), ID: reply.GetID()})
+			c.addButton(Button{Type: "reply", Title: reply.GetDisplayText(), ID: reply.GetID()})
 		case link != nil:
-			c.Buttons = append(c.Buttons, Button{Type: "url", Title: link.GetDisplayText(), URL: link.GetURL()})
+			c.addButton(Button{Type: "url", Title: link.GetDisplayText(), URL: link.GetURL()})
 		case call != nil:
-			c.Buttons = append(c.Buttons, Button{Type: "call", Title: call.GetDisplayText(), Phone: call.GetPhoneNumber()})
+			c.addButton(Button{Type: "call", Title: call.GetDisplayText(), Phone: call.GetPhoneNumber()})
 		}
 	}
 }
@@ -152,7 +161,7 @@ func (c *Content) addFlowButton(name, paramsJSON string, b Button) {
 	_ = json.Unmarshal([]byte(paramsJSON), &params) // untrusted input: use whichever fields parse
 	for _, section := range params.Sections {
 		for _, row := range section.Rows {
-			c.Buttons = append(c.Buttons, Button{
+			c.addButton(Button{
 				Type: "reply", ID: row.ID, Title: row.Title, Description: row.Description, Section: sectionTitle(section.Title),
 			})
 		}
@@ -160,6 +169,6 @@ func (c *Content) addFlowButton(name, paramsJSON string, b Button) {
 	if len(params.Sections) == 0 {
 		b.Type, b.Title, b.ID = cmp.Or(flowButtonTypes[name], name), cmp.Or(params.Text, params.FormText, b.Title), cmp.Or(params.ID, b.ID)
 		b.URL, b.Phone, b.Code = params.URL, params.Phone, params.Code
-		c.Buttons = append(c.Buttons, b)
+		c.addButton(b)
 	}
 }

@@ -130,8 +130,12 @@ func (c *Content) readBody(m Classified, depth int) {
 	case *waE2E.ContactMessage:
 		c.Contacts = []Contact{contactOf(b)}
 	case *waE2E.ContactsArrayMessage:
+		parts := 0
 		for _, one := range b.GetContacts() {
 			c.Contacts = append(c.Contacts, contactOf(one))
+			if parts += contactcard.Parts(one.GetVcard()); parts > contactcard.MaxParts {
+				break
+			}
 		}
 	case *waE2E.PollCreationMessage:
 		c.Poll = &Poll{Name: b.GetName(), Selectable: b.GetSelectableOptionsCount(), Options: []string{}}

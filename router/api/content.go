@@ -10,6 +10,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
+	"session-manager/node/lib/contactcard"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
 )
@@ -178,11 +179,16 @@ func (r *Fields) contacts(m *account.Message) {
 	if len(list) == 0 || len(list) > account.MaxCards {
 		r.Fail("contacts must be %s, with 1 to %d entries", want, account.MaxCards)
 	}
+
+	parts := 0
 	for _, one := range list {
 		c := Fields{Raw: one}
 		c.only([]string{"name", "phone", "organization", "vcard"})
 		card := account.Card{Name: c.Text("name"), Phone: c.Text("phone"), Organization: c.Text("organization"), VCard: c.Text("vcard")}
+		parts += contactcard.Parts(card.VCard)
 		switch {
+		case parts > contactcard.MaxParts:
+			c.Fail("the vcards can have at most %d properties, parameters and values in total", contactcard.MaxParts)
 		case card.VCard == "" && (card.Name == "" || card.Phone == ""):
 			c.Fail("a contact needs name and phone, or vcard")
 		case card.VCard != "" && !strings.HasPrefix(strings.ToUpper(strings.TrimLeft(card.VCard, "\ufeff \t\r\n")), "BEGIN:VCARD"):

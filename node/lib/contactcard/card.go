@@ -4,10 +4,12 @@
 package contactcard
 
 import (
+	"bufio"
 	"cmp"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/emersion/go-vcard"
 )
@@ -29,6 +31,14 @@ type Phone struct {
 	line int // index in Card.lines
 }
 
+// MaxParts limits the parts in the cards of one message. Parsing takes hundreds of bytes for each part, however short it is.
+const MaxParts = 20_000
+
+// Parts estimates the properties, parameters and values in a file. The folded lines of a photo don't count.
+func Parts(file string) int {
+	return 1 + strings.Count(file, "\n") - strings.Count(file, "\n ") + strings.Count(file, ";") + strings.Count(file, ",")
+}
+
 // Parse returns the cards of a file. It skips text outside of cards, and closes a card that lacks its END line.
 func Parse(file string) []Card {
 	var cards []Card
@@ -48,8 +58,12 @@ func Parse(file string) []Card {
 	return cards
 }
 
-// First returns the first card of a text, which may lack its BEGIN line.
+// First returns the first card of a text, which may lack its BEGIN line. It reads only the beginning of a text that exceeds MaxParts.
 func First(text string) Card {
+	if Parts(text) > MaxParts {
+		text = text[:MaxParts]
+	}
+
 	cards := Parse(text)
 	if len(cards) == 0 {
 		cards = Parse("BEGIN:VCARD\n\n" + text) // without the empty line, a leading blank would continue the BEGIN line
@@ -108,9 +122,16 @@ const literalSemicolon = "\uffff"
 
 var hideSemicolons = strings.NewReplacer(`\\`, `\\`, `\;`, literalSemicolon)
 
+// readers keeps go-vcard from allocating a buffer of 4 KB for each property.
+var readers = sync.Pool{New: func() any { return bufio.NewReader(nil) }}
+
 // decode parses a property. A malformed one has no value.
 func decode(name, property string) *vcard.Field {
-	card, _ := vcard.NewDecoder(strings.NewReader("BEGIN:VCARD\n" + hideSemicolons.Replace(property) + "\nEND:VCARD\n")).Decode()
+	r := readers.Get().(*bufio.Reader)
+	defer readers.Put(r)
+
+	r.Reset(strings.NewReader("BEGIN:VCARD\n" + hideSemicolons.Replace(property) + "\nEND:VCARD\n"))
+	card, _ := vcard.NewDecoder(r).Decode()
 	return cmp.Or(card.Get(name), &vcard.Field{})
 }
 
