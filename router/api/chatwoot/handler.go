@@ -22,6 +22,7 @@ import (
 	"session-manager/router/api"
 	"session-manager/router/api/outbox"
 	"session-manager/router/call"
+	"session-manager/router/internal/jsonbody"
 	"session-manager/router/internal/rest"
 )
 
@@ -122,6 +123,9 @@ func (h *handler) serve(ctx context.Context, req *call.Request) call.Response {
 	err = json.Unmarshal(req.Body, &event)
 	if err == nil && event.Name != messageCreated && event.Name != messageUpdated { // other events use the same fields for other types
 		return accepted
+	}
+	if err := jsonbody.CheckLimits(req.Body); err != nil {
+		return req.Reject(codes.InvalidRequest, err.Error())
 	}
 	if err != nil || json.Unmarshal(req.Body, &c.message) != nil {
 		return req.Reject(codes.InvalidRequest, "The body is not an event of Chatwoot")

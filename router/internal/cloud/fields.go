@@ -79,7 +79,12 @@ func (o object) flag(name string) (value, ok bool) { return field[bool](o, name)
 
 // structure decodes an object or a list. Chatwoot sends some of them as a string that contains the JSON.
 func (o object) structure(name string, to any) error {
-	return json.Unmarshal([]byte(jsonbody.Literal(o.in[name])), to)
+	text := []byte(jsonbody.Literal(o.in[name]))
+	if err := jsonbody.CheckLimits(text); err != nil {
+		o.fail(metaInvalidParam, "%s%s: %v", o.at, name, err)
+		return err
+	}
+	return json.Unmarshal(text, to)
 }
 
 // object returns a nested object, which is empty if the field is absent.
@@ -91,15 +96,23 @@ func (o object) object(name string) object {
 	return inner.track()
 }
 
+// maxObjects limits the objects of a request, including those within strings. It allows 50 for each of 100 contacts.
+const maxObjects = 5000
+
 // list returns the objects of a list.
 func (o object) list(name string) []object {
-	if !o.has(name) {
+	if !o.has(name) || o.failed() {
 		return nil
 	}
 	var raw []map[string]json.RawMessage
 	if o.structure(name, &raw) != nil {
 		o.fail(metaInvalidParam, "%s%s must be a list of objects", o.at, name)
 	}
+	if len(o.used.objects)+len(raw) > maxObjects {
+		o.fail(metaInvalidParam, "%s%s: a request can have at most %d objects", o.at, name, maxObjects)
+		return nil
+	}
+
 	all := make([]object, len(raw))
 	for i, in := range raw {
 		all[i] = object{in, fmt.Sprintf("%s%s[%d].", o.at, name, i), o.err, o.used}.track()

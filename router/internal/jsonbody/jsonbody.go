@@ -18,12 +18,37 @@ import (
 // ErrNotUTF8 is wrapped by the error for a body with invalid UTF-8.
 var ErrNotUTF8 error = problem("Body is not valid UTF-8")
 
+// A decoded value needs hundreds of bytes, however short its text is, and the MCP library reads a value again for each level around it.
+const (
+	maxValues = 20_000 // twice the longest list that a route accepts
+	maxDepth  = 32
+)
+
+// CheckLimits returns an error if a JSON text would be expensive to decode.
+func CheckLimits(text []byte) error {
+	if len(text) <= maxValues && bytes.Count(text, []byte("["))+bytes.Count(text, []byte("{")) <= maxDepth {
+		return nil
+	}
+
+	switch s := scan(text); {
+	case len(s.open) > maxDepth:
+		return problem(fmt.Sprintf("Body is nested too deeply: the limit is %d levels", maxDepth))
+	case s.values > maxValues:
+		return problem(fmt.Sprintf("Body has more than %d values", maxValues))
+	}
+	return nil
+}
+
 // Object returns the fields of a body that must be one JSON object. Unlike the fields of a struct, the map's keys are case-sensitive.
 func Object(body []byte) (map[string]json.RawMessage, error) {
 	if !utf8.Valid(body) {
 		valid := body[:firstInvalidByte(body)]
 		return nil, fmt.Errorf("%w at %s", ErrNotUTF8, scan(valid).where(valid))
 	}
+	if err := CheckLimits(body); err != nil {
+		return nil, err
+	}
+
 	var fields map[string]json.RawMessage
 	err := json.Unmarshal(body, &fields)
 	if fields != nil && err == nil {

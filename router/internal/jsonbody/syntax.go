@@ -30,6 +30,7 @@ type state struct {
 	inString bool
 	last     byte // the last byte outside strings that is not white space; a string counts as its closing quote
 	afterKey bool // the last string was a field name
+	values   int  // commas and opening brackets so far
 }
 
 // container is an object or a list that has not been closed.
@@ -38,11 +39,11 @@ type container struct {
 	field    string // the last field name in an object
 }
 
-// scan returns the state at the end of a text. It does not validate the text.
+// scan returns the state at the end of a text. It does not validate the text, and stops beyond maxDepth.
 func scan(text []byte) state {
 	var s state
 	start := 0 // of the current string
-	for i := 0; i < len(text); i++ {
+	for i := 0; i < len(text) && len(s.open) <= maxDepth; i++ {
 		c := text[i]
 		switch {
 		case s.inString && c == '\\':
@@ -59,6 +60,9 @@ func scan(text []byte) state {
 			}
 		case c == '{', c == '[':
 			s.open = append(s.open, container{isObject: c == '{'})
+			s.values++
+		case c == ',':
+			s.values++
 		case (c == '}' || c == ']') && len(s.open) > 0:
 			s.open = s.open[:len(s.open)-1]
 		}
@@ -132,8 +136,6 @@ func (s state) cause(rest []byte) string {
 		return `expected a comma or a closing bracket; write a quote inside a string as \"`
 	case s.last == '}' || s.last == ']' || afterValue && next == '"':
 		return "expected a comma or a closing bracket"
-	case !afterValue && (next == '{' || next == '['):
-		return "the JSON is nested too deeply"
 	case !afterValue && strings.ContainsRune(",}]", next):
 		return "a value is missing"
 	}

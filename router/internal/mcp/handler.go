@@ -10,7 +10,6 @@ package mcp
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"net/http"
 	"strings"
 	"sync"
@@ -114,8 +113,7 @@ func (h *handler) serve(ctx context.Context, req *call.Request) call.Response {
 	if !bytes.HasPrefix(bytes.TrimSpace(req.Body), []byte("{")) {
 		return req.Reject(codes.InvalidRequest, "The body must be one JSON-RPC message; batches are not supported")
 	}
-	if !json.Valid(req.Body) { // the SDK's message doesn't say where the mistake is
-		_, err := jsonbody.Object(req.Body)
+	if _, err := jsonbody.Object(req.Body); err != nil { // the SDK has no suitable limits, and doesn't say where a mistake is
 		return req.Reject(codes.InvalidRequest, req.DescribeBodyError(err))
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), h.Timeout) // each nested request has its own deadline
