@@ -24,6 +24,8 @@ info:
     | `state`, `owner` or `types` in a query | Several values, repeated or separated by commas; a state in any case, and `cancelled` |
 
     Text must be UTF-8. Anything that would need a guess gets a 400 that names the field, such as a time without an offset.
+    An operation that takes no body and affects many items, such as clearing a chat, rejects empty or unknown fields, and a final slash
+    where an ID could follow. A JSON body can have 20,000 values and 32 levels of nesting.
 
     **Errors.** Handle errors by their `code`. A 503 means that the request had no effect, so retry it after `Retry-After`. A 502 or 504
     means that the outcome is unknown, so retry a message with the same `Idempotency-Key`. Any route can reject a malformed, slow or
@@ -8052,7 +8054,11 @@ components:
         id: {type: string, description: The item's ID. Treat it as opaque.}
         state: {$ref: "#/components/schemas/OutboxState"}
         to: {type: string, description: The recipient that you passed. Empty after that person's data was deleted.}
-        type: {type: string, description: "The type that the node chose. Present only in the response to a request with the type `auto`."}
+        type:
+          type: string
+          description: >-
+            The type that the node chose. Present only in the response to a request with the type `auto`.
+            For a URL, it is a guess from the name, and the content decides when the item is sent.
         tag: {type: [string, "null"]}
         created_at: {type: string, format: date-time}
         send_at: {type: string, format: date-time}
@@ -8455,7 +8461,7 @@ components:
           type: string
           description: >-
             How phones show the file. A `gif` is a silent video that loops, and a `video_note` is a round video. With `auto`, the node
-            chooses by the content of an upload or the name of a URL, and the response has `type`. Other sources need a specific type.
+            chooses by the content of an upload or a URL, and the response has `type`. Other sources need a specific type.
           enum: [image, video, gif, video_note, document, sticker, audio, voice, auto, album]
         file: {type: string, format: binary, description: "The file to send, of up to 100 MB by default (`--media-max`).", minLength: 1}
         caption: &formCaption {type: string, description: "The text to show with an `image`, `video`, `gif` or `document`."}
@@ -8517,7 +8523,7 @@ components:
           type: string
           description: >-
             How phones show the file. A `gif` is a silent video that loops, and a `video_note` is a round video. With `auto`, the node
-            chooses by the content of an upload or the name of a URL, and the response has `type`. Other sources need a specific type.
+            chooses by the content of an upload or a URL, and the response has `type`. Other sources need a specific type.
           enum: [image, video, gif, video_note, document, sticker, audio, voice, auto]
         file: &fileSource
           description: The file to send, of up to 100 MB by default (`--media-max`). The outbox accepts 16 MiB as base64.
@@ -8655,7 +8661,11 @@ components:
         ok: {type: boolean, const: true}
         message_id: {type: string}
         server_id: {type: integer, description: "For a post in a channel, its number there. It is present even for a plain text."}
-        type: {type: string, description: "The type that the node chose. Present only in the response to a request with the type `auto`."}
+        type:
+          type: string
+          description: >-
+            The type that the node chose. Present only in the response to a request with the type `auto`.
+            For a URL, a replayed response has a guess from its name.
         message_ids:
           type: array
           items: {type: string}
