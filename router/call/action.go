@@ -3,7 +3,6 @@ package call
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -11,6 +10,7 @@ import (
 	"session-manager/node/cloudapi"
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
+	"session-manager/router/internal/jsonbody"
 	"session-manager/router/keys"
 )
 
@@ -223,6 +223,4 @@ const Country = "default_country"
 
 // IsCountry reports whether a name is Country in any case, such as defaultCountry. Routes that ignore unknown names must not ignore this one,
 // because the message would go to a stranger abroad.
-func IsCountry(name string) bool { return countryName.MatchString(name) }
-
-var countryName = regexp.MustCompile(`^(?i)default[-_ ]?country$`)
+func IsCountry(name string) bool { return jsonbody.BareName(name) == "defaultcountry" }

@@ -107,7 +107,7 @@ func contradicts(req *call.Request, method, name string, raw json.RawMessage) bo
 // isUnderstood reports whether a field is known not to select items. An empty one may come from a variable that wasn't set.
 func isUnderstood(req *call.Request, name string, raw json.RawMessage) bool {
 	switch bare := jsonbody.BareName(name); {
-	case name == "cliente_id", bare == jsonbody.BareName(countryField):
+	case name == "cliente_id", call.IsCountry(name):
 		return true
 	case req.HasArg(name):
 		return isSame(jsonbody.Literal(raw), req.Arg(name))
