@@ -75,9 +75,9 @@ func (s *fakeWebhooks) Rotate(ctx context.Context, c ownership.Cliente, id strin
 	return s.Change(ctx, c, id, func(w *account.Webhook) { w.Secret = "whsec_y" })
 }
 
-func (s *fakeWebhooks) Test(ctx context.Context, c ownership.Cliente, id, _ string) (int, string, error) {
+func (s *fakeWebhooks) Test(ctx context.Context, c ownership.Cliente, id, _ string) (*account.WebhookAttempt, error) {
 	_, err := s.Get(ctx, c, id)
-	return 500, "the endpoint returned 500", err
+	return &account.WebhookAttempt{Status: 500, Reason: "the endpoint returned 500"}, err
 }
 
 func (s *fakeWebhooks) Redrive(ctx context.Context, c ownership.Cliente, id string) (int, error) {
@@ -85,10 +85,10 @@ func (s *fakeWebhooks) Redrive(ctx context.Context, c ownership.Cliente, id stri
 	return 3, err
 }
 
-func (s *fakeWebhooks) DeadLetters(ctx context.Context, c ownership.Cliente, id string, before int64, _ int) ([]account.DeadLetter, error) {
+func (s *fakeWebhooks) DeadLetters(ctx context.Context, c ownership.Cliente, id string, before int64, _ int) ([]account.Delivery, error) {
 	_, err := s.Get(ctx, c, id)
-	letter := account.DeadLetter{Number: before + 7, Cliente: 51, Sequence: 9, EventID: "evt_9", Tries: 5, Reason: "no", At: time.UnixMilli(0)}
-	return []account.DeadLetter{letter}, err
+	letter := account.Delivery{Number: before + 7, Cliente: 51, Events: []int64{9}, EventID: "evt_9", Tries: 5, Reason: "no", At: time.UnixMilli(0)}
+	return []account.Delivery{letter}, err
 }
 
 func TestWebhookLifecycle(t *testing.T) {

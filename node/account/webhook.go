@@ -85,30 +85,5 @@ type Cursor struct {
 	Sequence int64 // the last event that was delivered, skipped or abandoned
 }
 
-// DeadLetter is an event whose delivery to a webhook was abandoned.
-type DeadLetter struct {
-	Number   int64 // assigned by the store in increasing order
-	Webhook  string
-	Cliente  int64
-	Sequence int64
-	EventID  string
-	Tries    int
-	Status   int    // HTTP status of the last response; 0 if there was none
-	Reason   string // human-readable
-	At       time.Time
-	Marked   bool // marked for redelivery
-	// Attempts counts the failed requests that the receiver may have processed, and FirstAttempt is when the first one
-	// ended. They limit the retries of a marked dead letter.
-	Attempts     int
-	FirstAttempt time.Time
-
-	// A burst is stored under the Sequence of its first message, from the moment that message is read. EventID is then the burst's.
-	Members  Sequences // the messages of a burst; empty for any other event
-	ChatHash int64     // equal for the bursts of one chat
-}
-
-// IsBurst reports whether the dead letter stands for a burst.
-func (l *DeadLetter) IsBurst() bool { return l.Members != "" }
-
 // IsGone reports whether the webhook is disabled because its endpoint returned 410 Gone, or because it is damaged.
 func (w Webhook) IsGone() bool { return !w.Enabled && w.Reason != "" }

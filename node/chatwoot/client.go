@@ -27,6 +27,7 @@ const (
 type StatusError struct {
 	Status     int
 	RetryAfter string // the header
+	Body       []byte
 }
 
 func (e *StatusError) Error() string {
@@ -113,7 +114,7 @@ func (c client) do(request *http.Request, out any) error {
 	text, err := io.ReadAll(io.LimitReader(response.Body, maxResponse))
 	switch {
 	case response.StatusCode/100 != 2:
-		return &StatusError{response.StatusCode, response.Header.Get("Retry-After")}
+		return &StatusError{response.StatusCode, response.Header.Get("Retry-After"), text}
 	case err != nil:
 		return cmp.Or(request.Context().Err(), err)
 	case out != nil && json.Unmarshal(text, out) != nil:

@@ -23,6 +23,9 @@ const (
 	fileTries = 25
 )
 
+// ErrDownload means that a message waits for its file, while Chatwoot may work.
+var ErrDownload = errors.New("downloading a file from WhatsApp")
+
 // compose returns the message or the note for an event, or nil if there is nothing to show.
 func (c client) compose(ctx context.Context, event string, m *payload.Message, tries int) (_ *draft, err error) {
 	d := &draft{isIncoming: event == account.EventMessage, isPrivate: event != account.EventMessage && event != account.EventSent}
@@ -85,7 +88,7 @@ func (c client) openFile(ctx context.Context, m *payload.Message, tries int) (fi
 	case errors.Is(err, account.ErrFileGone), errors.Is(err, account.ErrNoFile), err != nil && tries >= fileTries:
 		return nil, "[This " + what + " can't be downloaded. Open it on the phone.]", nil
 	case err != nil:
-		return nil, "", fmt.Errorf("downloading a file from WhatsApp: %w", err)
+		return nil, "", fmt.Errorf("%w: %w", ErrDownload, err)
 	}
 
 	if file.Mimetype, _, err = mime.ParseMediaType(file.Mimetype); err != nil {

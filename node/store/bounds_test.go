@@ -30,7 +30,7 @@ var keyedTables = map[string]string{
 	"collections":       "cliente name", // five for each account
 	"collection_macs":   "cliente name index_mac",
 	"collection_values": "cliente name path",
-	"deliveries":        "cliente webhook",
+	"webhook_cursors":   "cliente webhook",
 	"erasures":          "cliente",
 	"expired":           "cliente",
 	"fences":            "cliente",
@@ -111,28 +111,28 @@ func expiringTables(t *testing.T, s *store.Store, a *store.Account) map[string]e
 		return device.EventBuffer.DeleteOldBufferedHashes(ctx)
 	}
 	return map[string]expiry{
-		"acts":              {"id = '0'", putAuditEntry},
-		"api_keys":          {"expires_at = 1", sweep}, // operators revoke the keys that don't expire
-		"bot_pauses":        {"ends_at = 1", inBatches(s.Pruner.PruneBotPauses)},
-		"chatwoot_messages": {"created_at = 1", inBatches(s.Pruner.PruneChatwootMessages)},
-		"crashes":           {"rests_until = 1", unbatched(s.Pruner.PruneCrashes)},
-		"dead_letters":      {"number = 1", inBatches(s.Pruner.PruneDeadLetters)},
-		"events":            {"created_at = 1", inBatches(s.Pruner.PruneEvents)},
-		"files":             {"created_at = 1", inBatches(s.Pruner.PruneFiles)},
-		"forgotten_devices": {"", inBatches(s.Eraser.PruneDevices)},
-		"nodes":             {"seen_at = 1", s.Nodes.Renew},
-		"messages":          {"", inBatches(s.Pruner.PruneEvents)}, // with their events
-		"link_tokens":       {"expires_at = 1", sweep},
-		"notes":             {"noted_at = 1, touched_at = 1", unbatched(s.Pruner.PruneHeartbeats)},
-		"number_forms":      {"checked_at = 1", putForm},
-		"new_chats":         {"started_at = 1", inBatches(s.Pruner.PruneNewChats)},
-		"story_recipients":  {"posted_at = 1", inBatches(s.Pruner.PruneStories)},
-		"outbox_items":      {"finished_at = 1", inBatches(s.Outbox.Prune)},
-		"outbox":            {"", putEvent}, // legacy messages, which the owner moves to events
-		"probes":            {"", sweep},
-		"questions":         {"asked_at = 1", inBatches(s.Pruner.PruneQuestions)},
-		"sends":             {"created_at = 1, sent_at = 1", inBatches(s.Pruner.PruneSends)},
-		"unindexed_events":  {"", backfill},
+		"acts":               {"id = '0'", putAuditEntry},
+		"api_keys":           {"expires_at = 1", sweep}, // operators revoke the keys that don't expire
+		"bot_pauses":         {"ends_at = 1", inBatches(s.Pruner.PruneBotPauses)},
+		"chatwoot_messages":  {"created_at = 1", inBatches(s.Pruner.PruneChatwootMessages)},
+		"crashes":            {"rests_until = 1", unbatched(s.Pruner.PruneCrashes)},
+		"webhook_deliveries": {"number = 1", inBatches(s.Pruner.PruneDeadLetters)},
+		"events":             {"created_at = 1", inBatches(s.Pruner.PruneEvents)},
+		"files":              {"created_at = 1", inBatches(s.Pruner.PruneFiles)},
+		"forgotten_devices":  {"", inBatches(s.Eraser.PruneDevices)},
+		"nodes":              {"seen_at = 1", s.Nodes.Renew},
+		"messages":           {"", inBatches(s.Pruner.PruneEvents)}, // with their events
+		"link_tokens":        {"expires_at = 1", sweep},
+		"notes":              {"noted_at = 1, touched_at = 1", unbatched(s.Pruner.PruneHeartbeats)},
+		"number_forms":       {"checked_at = 1", putForm},
+		"new_chats":          {"started_at = 1", inBatches(s.Pruner.PruneNewChats)},
+		"story_recipients":   {"posted_at = 1", inBatches(s.Pruner.PruneStories)},
+		"outbox_items":       {"finished_at = 1", inBatches(s.Outbox.Prune)},
+		"outbox":             {"", putEvent}, // legacy messages, which the owner moves to events
+		"probes":             {"", sweep},
+		"questions":          {"asked_at = 1", inBatches(s.Pruner.PruneQuestions)},
+		"sends":              {"created_at = 1, sent_at = 1", inBatches(s.Pruner.PruneSends)},
+		"unindexed_events":   {"", backfill},
 
 		"whatsmeow_event_buffer":    {"insert_timestamp = 1", forgetHashes},
 		"whatsmeow_message_secrets": {"expires_at = 1", sweep},

@@ -24,7 +24,7 @@ func TestPeriodicStatementsReadLittleOfALargeCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close(context.Background())
-	for _, table := range []string{"clientes", "fences", "states", "webhooks", "deliveries", "events", "sends"} {
+	for _, table := range []string{"clientes", "fences", "states", "webhooks", "webhook_cursors", "events", "sends"} {
 		// A vacuum changes the cost of index-only scans, so the plans would depend on when it runs.
 		if _, err := conn.Exec(t.Context(), "ALTER TABLE "+table+" SET (autovacuum_enabled = false)"); err != nil {
 			t.Fatal(err)
@@ -35,7 +35,7 @@ func TestPeriodicStatementsReadLittleOfALargeCluster(t *testing.T) {
 		INSERT INTO fences (cliente, generation, revision, node, incarnation) SELECT cliente, 1, 1, 'n1', 'i' FROM clientes;
 		INSERT INTO states (cliente, incarnation, snapshot) SELECT cliente, 'i', '{}' FROM clientes;
 		INSERT INTO webhooks (id, cliente, active, config) SELECT cliente, cliente, true, '{}' FROM clientes;
-		INSERT INTO deliveries (cliente, webhook, sequence) SELECT cliente, cliente, 1 FROM clientes;
+		INSERT INTO webhook_cursors (cliente, webhook, sequence) SELECT cliente, cliente, 1 FROM clientes;
 		INSERT INTO events (cliente, sequence, id, event, happened_at, payload, node, generation, revision, created_at)
 		SELECT cliente, 1, 'evt', 'message', 1, '{}', 'n1', 1, 1, 1000 + cliente FROM clientes;
 		INSERT INTO sends (cliente, key, message_id, body_hash, sent_at, created_at, done)

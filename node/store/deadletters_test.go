@@ -21,18 +21,18 @@ func TestDeadLetters(t *testing.T) {
 		}
 		put := func(sequences ...int64) {
 			t.Helper()
-			var list []account.DeadLetter
+			var list []account.Delivery
 			for _, n := range sequences {
-				list = append(list, account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: n, EventID: fmt.Sprint("evt_", n), Reason: "no"})
+				list = append(list, account.Delivery{Webhook: "wh_1", Cliente: 5, Events: []int64{n}, State: "dead", EventID: fmt.Sprint("evt_", n), Reason: "no"})
 			}
-			if err := s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: list}, nil); err != nil {
+			if err := s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: list}); err != nil {
 				t.Fatal(err)
 			}
 		}
-		sequences := func(list []account.DeadLetter, err error) (got []int64) {
+		sequences := func(list []account.Delivery, err error) (got []int64) {
 			t.Helper()
 			for _, l := range list {
-				got = append(got, l.Sequence)
+				got = append(got, l.Sequence())
 			}
 			if err != nil {
 				t.Error(err)
@@ -66,11 +66,11 @@ func TestDeadLetters(t *testing.T) {
 			t.Errorf("marked %d after the last dead letter, want 0: %v", n, err)
 		}
 		put(2) // has no effect
-		marked, err := s.Deliveries.NextMarked(ctx, 5, "wh_1", 0, 9)
+		marked, err := s.Deliveries.Pending(ctx, 5, "wh_1", 0, 9)
 		if got := sequences(marked, err); !slices.Equal(got, []int64{1, 3}) {
 			t.Errorf("marked: %v", got)
 		}
-		if err := s.Deliveries.Save(ctx, nil, nil, lettersByHold{a.Guard.Hold: marked}); err != nil {
+		if err := s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: asDone(marked...)}); err != nil {
 			t.Error(err)
 		}
 		if got := sequences(s.Deliveries.DeadLetters(ctx, "wh_1", 0, 0, 9)); !slices.Equal(got, []int64{2}) {
@@ -113,20 +113,20 @@ func TestRedriveWorksInBatches(t *testing.T) {
 		if !slices.Equal(batches, []int{1000, 1000, 1000, 1000, 1000, 0}) {
 			t.Errorf("batches %v", batches)
 		}
-		if left := storetest.Column(t, s, "SELECT count(*) FROM dead_letters WHERE NOT marked"); left[0] != "0" {
+		if left := storetest.Column(t, s, "SELECT count(*) FROM webhook_deliveries WHERE state = 'dead'"); left[0] != "0" {
 			t.Errorf("%s dead letters are not marked", left[0])
 		}
-		if marked, err := s.Deliveries.Marked(ctx, []ownership.Cliente{1, 2, 99}); err != nil || len(marked) != 2 || marked[1][0] != "wh_1" {
+		if marked, err := s.Deliveries.WithPending(ctx, []ownership.Cliente{1, 2, 99}); err != nil || len(marked) != 2 || marked[1][0] != "wh_1" {
 			t.Errorf("marked: %v, %v", marked, err)
 		}
 		var found []int64
 		for after := int64(0); after < 250; after += 50 {
-			page, err := s.Deliveries.NextMarked(ctx, 20, "wh_1", after, 50)
+			page, err := s.Deliveries.Pending(ctx, 20, "wh_1", after, 50)
 			if err != nil {
 				t.Fatal(err)
 			}
 			for _, l := range page {
-				found = append(found, l.Sequence)
+				found = append(found, l.Sequence())
 			}
 		}
 		if len(found) != 250 || !slices.IsSorted(found) {
@@ -149,7 +149,7 @@ func TestDeadLettersOfDeletedWebhooks(t *testing.T) {
 		}
 		left := func(want string) {
 			t.Helper()
-			if got := storetest.Column(t, s, "SELECT count(*) FROM dead_letters"); got[0] != want {
+			if got := storetest.Column(t, s, "SELECT count(*) FROM webhook_deliveries"); got[0] != want {
 				t.Errorf("%s dead letters are left, want %s", got[0], want)
 			}
 		}
@@ -157,8 +157,8 @@ func TestDeadLettersOfDeletedWebhooks(t *testing.T) {
 		fillLogs(t, s, storetest.Volume(1, 5000), 250)
 		put("wh_0")
 		put("wh_2")
-		if _, err := s.DB.Exec(ctx, `INSERT INTO dead_letters (webhook, cliente, sequence, number, event_id, tries, status, reason, marked)
-			SELECT 'wh_0', cliente, sequence, number, event_id, 1, 0, '', false FROM dead_letters WHERE cliente = 7 AND sequence <= 3`); err != nil {
+		if _, err := s.DB.Exec(ctx, `INSERT INTO webhook_deliveries (webhook, cliente, sequence, number, event_id, tries, status, reason, state, events)
+			SELECT 'wh_0', cliente, sequence, number, event_id, 1, 0, '', 'dead', '[1]' FROM webhook_deliveries WHERE cliente = 7 AND sequence <= 3`); err != nil {
 			t.Fatal(err)
 		}
 		if err := s.Webhooks.DeleteWebhook(ctx, "wh_1"); err != nil {
@@ -178,4 +178,11 @@ func TestDeadLettersOfDeletedWebhooks(t *testing.T) {
 		}
 		left("0")
 	})
+}
+
+func asDone(deliveries ...account.Delivery) []account.Delivery {
+	for i := range deliveries {
+		deliveries[i].State = account.DeliveryDone
+	}
+	return deliveries
 }

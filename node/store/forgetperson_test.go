@@ -93,9 +93,9 @@ func storePeople(t *testing.T, s *store.Store, a *store.Account, device *wastore
 		t.Fatal(err)
 	}
 	putMessage(t, a, "LAST", storetest.Eva, storetest.GroupJID, &waE2E.Message{Conversation: proto.String(storetest.EvasSecret)}, nil)
-	if err := s.Deliveries.Save(ctx, nil, map[*ownership.Hold][]account.DeadLetter{hold: {
-		{Webhook: "wh_1", Cliente: int64(c), Sequence: lastSequence(t, s, c), EventID: "evt_of_eva", Reason: "dead"},
-	}}, nil); err != nil {
+	if err := s.Deliveries.Save(ctx, nil, map[*ownership.Hold][]account.Delivery{hold: {
+		{Webhook: "wh_1", Cliente: int64(c), Events: []int64{lastSequence(t, s, c)}, State: "dead", EventID: "evt_of_eva", Reason: "dead"},
+	}}); err != nil {
 		t.Fatal(err)
 	}
 }

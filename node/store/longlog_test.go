@@ -25,8 +25,8 @@ func fillLogs(t *testing.T, s *store.Store, events, deadLetters int) {
 		`INSERT INTO events (cliente, sequence, id, event, happened_at, payload, node, generation, revision, created_at)
 			SELECT c.n, s.n, 'evt_' || c.n || '/' || s.n, CASE WHEN s.n % 100 = 0 THEN 'session.status' ELSE 'message' END, 1, '{}', 'n1', 1, 1,
 			s.n * 1000 + c.n FROM ` + fmt.Sprintf(numbers, events),
-		`INSERT INTO dead_letters (webhook, cliente, sequence, number, event_id, tries, status, reason, marked)
-			SELECT 'wh_1', c.n, s.n, s.n * 1000 + c.n, 'evt', 1, 0, '', false FROM ` + fmt.Sprintf(numbers, deadLetters),
+		`INSERT INTO webhook_deliveries (webhook, cliente, sequence, number, event_id, tries, status, reason, state, events)
+			SELECT 'wh_1', c.n, s.n, s.n * 1000 + c.n, 'evt', 1, 0, '', 'dead', '[1]' FROM ` + fmt.Sprintf(numbers, deadLetters),
 	} {
 		if _, err := s.DB.RawDB.ExecContext(storetest.Context(t), statement); err != nil {
 			t.Fatalf("%s: %v", statement, err)

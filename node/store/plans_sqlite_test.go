@@ -10,7 +10,7 @@ import (
 )
 
 // largeTable matches the tables that may have hundreds of thousands of rows, and their aliases.
-var largeTable = regexp.MustCompile(`\b(events|sends|dead_letters|files|outbox|outbox_items|opt_outs|new_chats|known_numbers|` +
+var largeTable = regexp.MustCompile(`\b(events|sends|webhook_deliveries|files|outbox|outbox_items|opt_outs|new_chats|known_numbers|` +
 	`whatsmeow_(?:contacts|retry_buffer|lid_map|event_buffer|message_secrets|sessions|sender_keys|identity_keys|pre_keys|privacy_tokens))` +
 	`\b(?:\s+(?:AS\s+)?([a-z]\w*))?`)
 

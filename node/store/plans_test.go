@@ -155,8 +155,8 @@ func TestFrequentStatementsUseIndexes(t *testing.T) {
 		INSERT INTO events (cliente, sequence, id, event, identity, happened_at, payload, node, generation, revision, created_at)
 		SELECT c, n, 'evt_' || c || '/' || n, 'message', 'x@lid/' || n, 1, repeat('payload ', 40), 'n1', 1, 1, n * 1000
 		FROM generate_series(1, 200) c, generate_series(1, 500) n`)
-	exec(`INSERT INTO dead_letters (webhook, cliente, sequence, number, event_id, tries, status, reason, marked)
-		SELECT 'wh_1', c, n, n, 'evt', 1, 0, '', false FROM generate_series(1, 200) c, generate_series(1, 100) n;
+	exec(`INSERT INTO webhook_deliveries (webhook, cliente, sequence, number, event_id, tries, status, reason, state, events)
+		SELECT 'wh_1', c, n, n, 'evt', 1, 0, '', 'dead', '[1]' FROM generate_series(1, 200) c, generate_series(1, 100) n;
 		INSERT INTO sends (cliente, key, message_id, body_hash, sent_at, created_at, done) SELECT c, n, n, '', 0, 1, true
 		FROM generate_series(1, 200) c, generate_series(1, 100) n;
 		INSERT INTO whatsmeow_device (jid, registration_id, noise_key, identity_key, signed_pre_key, signed_pre_key_id, signed_pre_key_sig,
@@ -184,7 +184,7 @@ func TestFrequentStatementsUseIndexes(t *testing.T) {
 		FROM generate_series(1, 200) c, generate_series(1, 100) n`)
 	exec(`INSERT INTO fences (cliente, generation, revision, node, incarnation) SELECT c, 1, 1, 'n1', 'i' FROM generate_series(201, 3000) c`)
 	exec("ANALYZE")
-	all := regexp.MustCompile("Seq Scan on (events|dead_letters|sends|whatsmeow_contacts|whatsmeow_retry_buffer|whatsmeow_lid_map|" +
+	all := regexp.MustCompile("Seq Scan on (events|webhook_deliveries|sends|whatsmeow_contacts|whatsmeow_retry_buffer|whatsmeow_lid_map|" +
 		"known_numbers|files|opt_outs|new_chats|outbox_items)")
 	for name, c := range frequentStatements {
 		for _, mode := range []string{"force_generic_plan", "force_custom_plan"} {

@@ -55,7 +55,7 @@ func TestDataOfSchema20IsKept(t *testing.T) {
 		before := map[string][]string{} // the rows of each table, by a query for its columns in schema 20
 		for _, table := range []string{
 			"known_numbers", "number_forms", "timers", "settings", "files", "webhooks", "birth", "portings", "questions",
-			"clientes", "dead_letters", "whatsmeow_message_secrets",
+			"clientes", "whatsmeow_message_secrets",
 		} {
 			columns, rows := selectRows(t, db, "SELECT * FROM "+table)
 			if len(rows) == 0 {
@@ -75,6 +75,9 @@ func TestDataOfSchema20IsKept(t *testing.T) {
 
 		// The methods that read newer columns must also work on these rows.
 		checkEntries(ctx, t, s)
+		if dead, err := s.Deliveries.DeadLetters(ctx, "wh_1", 0, 0, 9); len(dead) != 1 || dead[0].Sequence() != 4 || dead[0].Tries != 9 {
+			t.Errorf("dead letters %+v, %v", dead, err)
+		}
 		if w, err := s.Webhooks.Webhook(ctx, "wh_1"); err != nil || w.Secret != "whsec_" || w.MaxAttempts != 0 || w.UserIDInFrom {
 			t.Errorf("webhook %+v, %v", w, err)
 		}

@@ -100,8 +100,8 @@ func (f *usageFixture) pausedWebhook(delivered int64) {
 
 func (f *usageFixture) deadLetter(sequence int64, reason string) {
 	f.T.Helper()
-	letter := account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: sequence, Reason: reason}
-	f.Check(f.Store.Deliveries.Save(f.Ctx, nil, lettersByHold{f.Account.Guard.Hold: {letter}}, nil))
+	letter := account.Delivery{Webhook: "wh_1", Cliente: 5, Events: []int64{sequence}, State: "dead", Reason: reason}
+	f.Check(f.Store.Deliveries.Save(f.Ctx, nil, lettersByHold{f.Account.Guard.Hold: {letter}}))
 }
 
 // waitRows waits until a query returns the given values, separated by spaces.
@@ -233,7 +233,7 @@ func TestStorageLimitKeepsUndeliveredEvents(t *testing.T) {
 
 		f.Check(f.Store.Deliveries.Save(f.Ctx, map[*ownership.Hold][]account.Cursor{
 			f.Account.Guard.Hold: {{Webhook: "wh_1", Sequence: 17}},
-		}, nil, nil))
+		}, nil))
 		testwait.Eventually(t, "room for a send", func() bool { return meter.CheckStorage(f.Ctx) == nil })
 	})
 }

@@ -35,13 +35,13 @@ func TestDeferredEventKeepsItsAttempts(t *testing.T) {
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1"}, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
-		letter := account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: 1, Marked: true}
+		letter := account.Delivery{Webhook: "wh_1", Cliente: 5, Events: []int64{1}, State: "retrying"}
 		for letter.Attempts = 1; letter.Attempts <= 2; letter.Attempts++ { // an insert, then an update
 			letter.FirstAttempt = time.UnixMicro(int64(1767530096000000 + letter.Attempts))
-			if err := s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: {letter}}, nil); err != nil {
+			if err := s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: {letter}}); err != nil {
 				t.Fatal(err)
 			}
-			got, err := s.Deliveries.NextMarked(ctx, 5, "wh_1", 0, 10)
+			got, err := s.Deliveries.Pending(ctx, 5, "wh_1", 0, 10)
 			if err != nil || len(got) != 1 || got[0].Attempts != letter.Attempts || !got[0].FirstAttempt.Equal(letter.FirstAttempt) {
 				t.Errorf("got %+v, %v, want %+v", got, err, letter)
 			}

@@ -17,7 +17,7 @@ import (
 
 type (
 	cursorsByHold = map[*ownership.Hold][]account.Cursor
-	lettersByHold = map[*ownership.Hold][]account.DeadLetter
+	lettersByHold = map[*ownership.Hold][]account.Delivery
 )
 
 // putEvents stores n events of an account.
@@ -143,14 +143,14 @@ func TestRule11StaleOwnerMovesNoCursor(t *testing.T) {
 		}
 		at := func(want ...int64) {
 			t.Helper()
-			got := storetest.Column(t, s, "SELECT sequence FROM deliveries ORDER BY cliente, webhook")
+			got := storetest.Column(t, s, "SELECT sequence FROM webhook_cursors ORDER BY cliente, webhook")
 			if !slices.Equal(got, formatInts(want)) {
 				t.Errorf("cursors %v, want %v", got, want)
 			}
 		}
 		deliver := func(positions cursorsByHold) {
 			t.Helper()
-			if err := s.Deliveries.Save(ctx, positions, nil, nil); err != nil {
+			if err := s.Deliveries.Save(ctx, positions, nil); err != nil {
 				t.Error(err)
 			}
 		}
@@ -163,17 +163,17 @@ func TestRule11StaleOwnerMovesNoCursor(t *testing.T) {
 		deliver(cursorsByHold{a.Guard.Hold: {{Webhook: "wh_2", Sequence: 4}}})
 		at(7, 4, 9, 0)
 
-		dead := account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: 2, EventID: "evt_1", Tries: 5, Status: 400, Reason: "no"}
-		other := account.DeadLetter{Webhook: "wh_1", Cliente: 6, Sequence: 1, EventID: "evt_2"}
-		if err := s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: {dead}, b.Guard.Hold: {other}}, nil); err != nil {
+		dead := account.Delivery{Webhook: "wh_1", Cliente: 5, Events: []int64{2}, State: "dead", EventID: "evt_1", Tries: 5, Status: 400, Reason: "no"}
+		other := account.Delivery{Webhook: "wh_1", Cliente: 6, Events: []int64{1}, State: "dead", EventID: "evt_2"}
+		if err := s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: {dead}, b.Guard.Hold: {other}}); err != nil {
 			t.Fatal(err)
 		}
 		storetest.Acquire(t, storetest.Open(t, url, "n2"), 5, 20)
 		before := storetest.DumpTables(t, s)
 		deliver(cursorsByHold{a.Guard.Hold: {{Webhook: "wh_2", Sequence: 8}}})
 		dead.Reason = "stale"
-		if err := errors.Join(s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: {dead}}, nil),
-			s.Deliveries.Save(ctx, nil, nil, lettersByHold{a.Guard.Hold: {dead}})); err != nil {
+		if err := errors.Join(s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: {dead}}),
+			s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: asDone(dead)})); err != nil {
 			t.Error(err)
 		}
 		if after := storetest.DumpTables(t, s); after != before {
@@ -224,17 +224,17 @@ func TestWebhookStatus(t *testing.T) {
 			}
 		}
 		want(3, 0, 2, 0, 0, 0)
-		retried := account.DeadLetter{Webhook: "wh_5", Cliente: 5, Sequence: 1, EventID: "evt_1", Marked: true}
-		dead := account.DeadLetter{Webhook: "wh_all", Cliente: 6, Sequence: 1, EventID: "evt_2"}
-		err := errors.Join(s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: {retried}, b.Guard.Hold: {dead}}, nil),
+		retried := account.Delivery{Webhook: "wh_5", Cliente: 5, Events: []int64{1}, EventID: "evt_1", State: "retrying"}
+		dead := account.Delivery{Webhook: "wh_all", Cliente: 6, Events: []int64{1}, State: "dead", EventID: "evt_2"}
+		err := errors.Join(s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: {retried}, b.Guard.Hold: {dead}}),
 			s.Deliveries.Save(ctx, cursorsByHold{
 				a.Guard.Hold: {{Webhook: "wh_5", Sequence: 2}}, b.Guard.Hold: {{Webhook: "wh_all", Sequence: 1}},
-			}, nil, nil))
+			}, nil))
 		if err != nil {
 			t.Fatal(err)
 		}
 		want(2, 1, 1, 0, 0, 0)
-		if got, err := s.Deliveries.Marked(ctx, []ownership.Cliente{5, 6}); err != nil || len(got) != 1 ||
+		if got, err := s.Deliveries.WithPending(ctx, []ownership.Cliente{5, 6}); err != nil || len(got) != 1 ||
 			!slices.Equal(got[5], []string{"wh_5"}) {
 			t.Errorf("to be retried: %+v, %v", got, err)
 		}
@@ -296,16 +296,16 @@ func TestBacklog(t *testing.T) {
 		pause(true)
 		want("webhook paused")
 		pause(false)
-		if err := s.Deliveries.Save(ctx, cursorsByHold{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 1}}}, nil, nil); err != nil {
+		if err := s.Deliveries.Save(ctx, cursorsByHold{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 1}}}, nil); err != nil {
 			t.Fatal(err)
 		}
 		want("one event is left", 5)
-		if err := s.Deliveries.Save(ctx, cursorsByHold{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 2}}}, nil, nil); err != nil {
+		if err := s.Deliveries.Save(ctx, cursorsByHold{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 2}}}, nil); err != nil {
 			t.Fatal(err)
 		}
 		want("all are delivered")
-		dead := account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: 1, EventID: "evt_1"}
-		if err := s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: {dead}}, nil); err != nil {
+		dead := account.Delivery{Webhook: "wh_1", Cliente: 5, Events: []int64{1}, State: "dead", EventID: "evt_1"}
+		if err := s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: {dead}}); err != nil {
 			t.Fatal(err)
 		}
 		want("one dead letter")
@@ -316,7 +316,7 @@ func TestBacklog(t *testing.T) {
 		if got, err := s.Accounts.WithBacklog(ctx, 6); err != nil || len(got) != 0 {
 			t.Errorf("another account: %v, %v", got, err)
 		}
-		if err := s.Deliveries.Save(ctx, nil, nil, lettersByHold{a.Guard.Hold: {dead}}); err != nil {
+		if err := s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: asDone(dead)}); err != nil {
 			t.Fatal(err)
 		}
 		want("dead letter delivered")

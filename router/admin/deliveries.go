@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"session-manager/node/account"
 	"session-manager/router/call"
@@ -36,8 +35,7 @@ func (q *WebhookRequest) Test(ctx context.Context) (resp call.Response, err erro
 			return resp, err
 		}
 	}
-	start := time.Now()
-	status, reason, err := q.deliveries.Test(ctx, q.Cliente, q.id, phone)
+	attempt, err := q.deliveries.Test(ctx, q.Cliente, q.id, phone)
 	if err != nil {
 		return resp, err
 	}
@@ -46,12 +44,12 @@ func (q *WebhookRequest) Test(ctx context.Context) (resp call.Response, err erro
 		Status  *int    `json:"status"` // the endpoint's status; null if it didn't respond
 		Message *string `json:"message"`
 		Took    int64   `json:"duration_ms"`
-	}{OK: reason == "", Took: time.Since(start).Milliseconds()}
-	if status != 0 {
-		body.Status = &status
+	}{OK: attempt.Reason == "", Took: attempt.Duration.Milliseconds()}
+	if attempt.Status != 0 {
+		body.Status = &attempt.Status
 	}
-	if reason != "" {
-		body.Message = &reason
+	if attempt.Reason != "" {
+		body.Message = &attempt.Reason
 	}
 	return call.JSON(http.StatusOK, body), nil
 }
@@ -91,7 +89,7 @@ func (q *WebhookRequest) Deliveries(ctx context.Context) (resp call.Response, er
 	}
 	page, next := make([]deliveryBody, len(letters)), (*string)(nil)
 	for i, l := range letters {
-		page[i] = deliveryBody{l.EventID, l.Cliente, l.Sequence, "dead", l.Tries, nil, l.Reason, rest.Time(l.At)}
+		page[i] = deliveryBody{l.EventID, l.Cliente, l.Sequence(), "dead", l.Tries, nil, l.Reason, rest.Time(l.At)}
 		if l.Status != 0 {
 			page[i].Status = &l.Status
 		}

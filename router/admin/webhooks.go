@@ -45,11 +45,11 @@ type Webhooks interface {
 type Deliveries interface {
 	Rotate(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error)
 	// Test posts one test event. phone is the account's number as digits, or "" if it isn't known.
-	Test(ctx context.Context, c ownership.Cliente, id, phone string) (status int, reason string, err error)
+	Test(ctx context.Context, c ownership.Cliente, id, phone string) (*account.WebhookAttempt, error)
 	Redrive(ctx context.Context, c ownership.Cliente, id string) (int, error)
 	// DeadLetters returns up to limit dead letters, newest first. If before is not 0, it returns only those with lower
 	// numbers.
-	DeadLetters(ctx context.Context, c ownership.Cliente, id string, before int64, limit int) ([]account.DeadLetter, error)
+	DeadLetters(ctx context.Context, c ownership.Cliente, id string, before int64, limit int) ([]account.Delivery, error)
 }
 
 // WebhookRequest is a request to a webhook route, with the services that it needs.

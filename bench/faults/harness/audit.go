@@ -89,7 +89,7 @@ func (a *Audit) setUp(ctx context.Context) error {
 			accountExpr = fmt.Sprintf("(SELECT cliente FROM clientes WHERE jid = line.%s)", column)
 		}
 		switch table {
-		case "deliveries":
+		case "webhook_cursors":
 			except = firstCursorException
 		case "outbox_items":
 			except = outboxItemException

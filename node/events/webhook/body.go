@@ -5,23 +5,13 @@ import (
 	"encoding/json"
 
 	"session-manager/node/account"
-	"session-manager/node/cloudapi"
 	"session-manager/node/events"
 	"session-manager/node/ownership"
 	"session-manager/node/payload"
 )
 
-// encodeBody returns the request body for an event.
-func encodeBody(h *hook, c ownership.Cliente, e *account.Event) ([]byte, error) {
-	switch h.Format {
-	case account.FormatHub:
-		text, _ := hubText(e)
-		text.Cliente, text.Timestamp = c, e.At.Unix()
-		return json.Marshal(text)
-	case account.FormatCloud:
-		return cloudapi.Body(&h.Webhook, c, e)
-	}
-	return json.Marshal(eventBody{events.NewEnvelope(c, e, h.Metadata), e.Name, stripLargeValues(e.Payload)})
+func encodeEvent(w *account.Webhook, c ownership.Cliente, e *account.Event) ([]byte, error) {
+	return json.Marshal(eventBody{events.NewEnvelope(c, e, w.Metadata), e.Name, stripLargeValues(e.Payload)})
 }
 
 // maxDataValue is the size in bytes of the largest payload value that is duplicated in the data field.
@@ -59,6 +49,22 @@ type hubBody struct {
 	From      string            `json:"from"` // phone number in digits, or the JID if the number is hidden; POST /send accepts both
 	Message   string            `json:"message"`
 	Timestamp int64             `json:"timestamp"` // Unix seconds
+}
+
+func hubAccepts(_ *account.Webhook, e *account.Event) bool {
+	_, ok := hubText(e)
+	return ok
+}
+
+func encodeHub(_ *account.Webhook, c ownership.Cliente, e *account.Event) ([]byte, error) {
+	body, _ := hubText(e)
+	body.Cliente = c
+	body.Timestamp = e.At.Unix()
+	return json.Marshal(body)
+}
+
+func hubTestPayload(_, _ string) []byte {
+	return []byte(`{"type":"text","phone":"0","text":"session-manager: webhook.test"}`)
 }
 
 // hubText returns the sender and the text of an event, or false if it isn't an incoming message that can be represented

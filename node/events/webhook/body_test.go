@@ -24,7 +24,7 @@ func TestBodyHasTheFieldsOfStandardWebhooks(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		body, err := encodeBody(&hook{Webhook: account.Webhook{Format: "event"}}, 51, e)
+		body, err := encodeEvent(new(account.Webhook), 51, e)
 		want := strings.TrimSuffix(string(before), "}") + `,"type":"message","data":` + data + "}"
 		if err != nil || string(body) != want {
 			t.Errorf("got %.200s…, %v\nwant %.200s…", body, err, want)

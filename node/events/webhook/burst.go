@@ -1,8 +1,8 @@
 package webhook
 
 import (
-	"container/heap"
-	"context"
+	"crypto/sha256"
+	"encoding/base32"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -12,108 +12,60 @@ import (
 	"session-manager/node/payload"
 )
 
-// The deferred lane sends bursts with the schedule of any other deferred event. But a bot takes seconds to respond, so each call has its
-// own goroutine, and only the bursts of one chat wait for each other.
+// A burst is a delivery that collects one sender's messages in one chat until the receiver has seen it. It is due when the sender has been
+// quiet for a while. It may leave much later, behind the chat's previous burst or after an outage, and then has all that has piled up.
 
-// maxBurstCalls limits the bursts in flight for one webhook and account.
-const maxBurstCalls = 8
+// maxBurstMessages limits the messages of a burst.
+const maxBurstMessages = 50
 
-// keepsOrder reports whether the event is a burst for which the later ones of its chat wait. They stop waiting after the attempts that
-// outlast a restart of the receiver.
-func (ev *deferredEvent) keepsOrder() bool { return ev.IsBurst() && ev.Attempts < attemptsPerMinute }
+// openBurst is what a delivery needs while it collects.
+type openBurst struct {
+	sender *subject // of the first message
+	bytes  int
+}
 
-// joinChat puts a burst in line behind the earlier ones of its chat.
-func (b *backlog) joinChat(ev *deferredEvent) {
-	line := b.chats[ev.ChatHash]
-	at := len(line)
-	for at > 0 && line[at-1].Sequence > ev.Sequence && b.calls[line[at-1]] == nil {
-		at--
-	}
-
-	if at == 0 {
-		if len(line) > 0 {
-			heap.Remove(&b.deferred, line[0].index)
+// collect adds the next message to its sender's burst, or starts one.
+func (l *logLane) collect(h *hook, e *account.Event, s *subject) bool {
+	deliveries := l.queue.deliveryLane(h.ID)
+	for _, d := range slices.Backward(deliveries.inChat(s.chatHash())) {
+		if d.State != account.DeliveryCollecting || !d.burst.sender.isSameSender(s) {
+			continue
 		}
-		heap.Push(&b.deferred, ev)
-	}
-	if b.chats == nil {
-		b.chats = make(map[int64][]*deferredEvent)
-	}
-	b.chats[ev.ChatHash] = slices.Insert(line, at, ev)
-}
-
-// leaveChat lets the next burst of a chat go, if it has been waiting for this event.
-func (b *backlog) leaveChat(ev *deferredEvent) {
-	switch line := b.chats[ev.ChatHash]; {
-	case len(line) == 0 || line[0] != ev:
-	case len(line) == 1:
-		delete(b.chats, ev.ChatHash)
-	default:
-		b.chats[ev.ChatHash] = line[1:]
-		heap.Push(&b.deferred, line[1])
-	}
-}
-
-// startBurst starts the call for a burst that is due. The caller must hold mu.
-func (w *worker) startBurst(h *hook, ev *deferredEvent) {
-	b := w.backlog
-	_, unsaved := b.owner.deadLetters[deliveryKey{h.ID, ev.Sequence}] // the next owner might form another burst
-	if unsaved || b.calls[ev] != nil {
-		b.reschedule(ev, time.Now().Add(writeDelay))
-		return
-	}
-
-	ctx, cancel := context.WithCancel(w.Dispatcher.ctx)
-	if b.calls == nil {
-		b.calls = make(map[*deferredEvent]context.CancelFunc)
-	}
-	b.calls[ev] = cancel
-	b.reschedule(ev, afterCalls())
-
-	caller := &worker{Dispatcher: w.Dispatcher, backlog: b, endpoint: w.endpoint, holder: w.holder, ctx: ctx}
-	w.workers.Go(func() {
-		defer cancel()
-		caller.callBurst(h.URL, ev)
-	})
-}
-
-// afterCalls returns the due time of something that waits for a call in flight. The end of that call sets the real time.
-func afterCalls() time.Time { return time.Now().Add(time.Hour) }
-
-// callBurst sends a burst once, and then lets its backlog continue.
-func (w *worker) callBurst(url string, ev *deferredEvent) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	b := w.backlog
-	inFlight := ev.due
-	w.runWithSlots(urlLane{url, burstCalls}, func() {
-		if h := w.hook(); h != nil {
-			w.retryOne(h, ev)
+		if len(d.Events) == maxBurstMessages || d.burst.bytes+eventSize(e) > maxBatchBytes {
+			break
 		}
-	})
 
-	delete(b.calls, ev)
-	switch {
-	case b.retries[ev.Sequence] != ev: // it was delivered, or is a dead letter
-	case ev.due.Equal(inFlight): // it was interrupted
-		b.reschedule(ev, time.Now().Add(deferredRetry))
-	case len(b.retries) > 2*maxDeferred: // it is read from the store again when there is room
-		b.remove(ev)
-		b.hasMore = true
-		b.marked = min(b.marked, ev.Sequence-1)
-	case !ev.keepsOrder():
-		b.leaveChat(ev)
+		d.join(e, h.Burst)
+		l.queue.saveDelivery(d)
+		l.advance(e.Sequence)
+		deliveries.reschedule(d, d.due)
+		return true
 	}
 
-	if !b.busy {
-		if b.index >= 0 {
-			heap.Remove(&b.endpoint.waiting, b.index)
-		}
-		b.due = time.Time{}
-		w.requeue(b, false)
-		b.endpoint.dispatch()
-	}
+	d := l.newDelivery(&account.Event{Name: account.BurstEvent}, s.chatHash())
+	d.State = account.DeliveryCollecting
+	d.Events = nil
+	d.burst = &openBurst{sender: s}
+	d.join(e, h.Burst)
+	return l.handOver(d)
 }
+
+// join adds a message to a burst, whose ID is derived from the IDs of its messages. The times count from now and not from when the message
+// was written, so that a backlog becomes one burst.
+func (d *delivery) join(e *account.Event, limits account.Burst) {
+	sum := sha256.Sum256([]byte(d.EventID + e.ID))
+	d.EventID = "evt_" + strings.ToLower(base32.HexEncoding.EncodeToString(sum[:])[:26]) // as long as other IDs
+	d.Events = append(d.Events, e.Sequence)
+	d.burst.bytes += eventSize(e)
+
+	d.due = time.Now()
+	if len(d.Events) < maxBurstMessages {
+		d.due = earlier(d.due.Add(seconds(limits.QuietSeconds)), d.added.Add(seconds(limits.MaxSeconds)))
+	}
+	d.notBefore = d.due
+}
+
+func seconds(n int) time.Duration { return time.Duration(n) * time.Second }
 
 // burstPayload is the payload of account.BurstEvent.
 type burstPayload struct {
@@ -127,7 +79,7 @@ type burstPayload struct {
 }
 
 // joinMessages returns the event for a burst, given those of its messages that are still in the log.
-func joinMessages(l *account.DeadLetter, messages []account.Event) account.Event {
+func joinMessages(d *account.Delivery, messages []account.Event) account.Event {
 	var p burstPayload
 	var texts []string
 	for _, e := range messages {
@@ -143,9 +95,9 @@ func joinMessages(l *account.DeadLetter, messages []account.Event) account.Event
 	p.Text = strings.Join(texts, "\n")
 
 	e := messages[len(messages)-1]
-	e.ID = l.EventID
+	e.ID = d.EventID
 	e.Name = account.BurstEvent
-	e.Sequence = l.Sequence
+	e.Sequence = d.Sequence()
 	e.Payload, _ = json.Marshal(p) // can't fail: the log holds valid JSON
 	return e
 }

@@ -96,8 +96,8 @@ func TestBurstLeavesAfterTheQuietTime(t *testing.T) {
 		time.Sleep(time.Minute)
 		n.wantBursts(account.EventAck, "a+b", "c")
 		synctest.Wait()
-		if len(n.letters) != 0 || len(o.backlogs) != 0 {
-			t.Errorf("%d dead letters and %d backlogs remain", len(n.letters), len(o.backlogs))
+		if len(n.letters) != 0 || len(o.lanes) != 0 {
+			t.Errorf("%d dead letters and %d backlogs remain", len(n.letters), len(o.lanes))
 		}
 	})
 }
@@ -137,7 +137,7 @@ func TestBurstsAreGroupedByChatAndPerson(t *testing.T) {
 	})
 }
 
-func TestBacklogIsGroupedByMessageTimes(t *testing.T) {
+func TestBacklogFormsOneBurstWithinItsLimit(t *testing.T) {
 	withBot(t, func(_ *testing.T, n *node, o *ownedAccount) {
 		yesterday := time.Now().Add(-24 * time.Hour)
 		o.writeAt(yesterday, "ana", "a")
@@ -147,8 +147,34 @@ func TestBacklogIsGroupedByMessageTimes(t *testing.T) {
 			o.write("ana", "x")
 		}
 		time.Sleep(time.Minute)
-		n.wantBursts("a+b", "c", strings.Repeat("x+", maxBurstMessages-1)+"x", "x")
+		n.wantBursts("a+b+c"+strings.Repeat("+x", maxBurstMessages-3), "x+x+x+x")
 	})
+}
+
+func TestMessagesThatWaitFormOneBurst(t *testing.T) {
+	for name, c := range map[string]struct {
+		status int
+		want   []string
+	}{
+		"a bot that is down gets everything at once": {0, []string{"a+b+c"}},
+		"a burst that the bot has seen stays as is":  {http.StatusServiceUnavailable, []string{"a", "b+c"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withBot(t, func(_ *testing.T, n *node, o *ownedAccount) {
+				n.setHandler(func(*call, context.Context) (int, []string) { return c.status, nil })
+				for _, text := range []string{"a", "b", "c"} {
+					o.write("ana", text)
+					time.Sleep(time.Minute)
+				}
+
+				synctest.Wait()
+				n.calls = nil
+				n.setHandler(nil)
+				time.Sleep(time.Minute)
+				n.wantBursts(c.want...)
+			})
+		})
+	}
 }
 
 func TestEightChatsAreServedAtOnceAndEachInOrder(t *testing.T) {
@@ -164,12 +190,12 @@ func TestEightChatsAreServedAtOnceAndEachInOrder(t *testing.T) {
 			o.write(fmt.Sprint(i), "hi")
 		}
 		time.Sleep(4 * time.Second)
-		if got := len(n.received()); got != maxBurstCalls {
-			t.Errorf("%d calls are in flight, want %d", got, maxBurstCalls)
+		if got := len(n.received()); got != maxChatCalls {
+			t.Errorf("%d calls are in flight, want %d", got, maxChatCalls)
 		}
 		time.Sleep(time.Minute)
-		if calls := n.received(); len(calls) != 22 || calls[maxBurstCalls].burst().Text != "second" {
-			t.Errorf("got %d calls, and %q when the first one ended", len(calls), calls[maxBurstCalls].burst().Text)
+		if calls := n.received(); len(calls) != 22 || calls[maxChatCalls].burst().Text != "second" {
+			t.Errorf("got %d calls, and %q when the first one ended", len(calls), calls[maxChatCalls].burst().Text)
 		}
 	})
 }
@@ -254,6 +280,20 @@ func TestEveryMessageIsInExactlyOneBurst(t *testing.T) {
 				}
 			}
 
+			var seen receiver // the calls that had a connection
+			setStatus := func(status int) {
+				c.setHandler(func(call *call, ctx context.Context) (int, []string) {
+					if status != 0 {
+						seen.mu.Lock()
+						seen.calls = append(seen.calls, *call)
+						seen.mu.Unlock()
+						sleep(ctx, 2*time.Second)
+					}
+					return status, nil
+				})
+			}
+			setStatus(http.StatusOK)
+
 			const messages = 1500
 			for i := range messages {
 				o.write(fmt.Sprint("person", random.IntN(1+i%700)), fmt.Sprint(i))
@@ -266,9 +306,9 @@ func TestEveryMessageIsInExactlyOneBurst(t *testing.T) {
 					o.release()
 					o = n.own(51)
 				case 2:
-					c.setHandler(func(*call, context.Context) (int, []string) { return 0, nil })
+					setStatus([]int{0, http.StatusServiceUnavailable}[i%2])
 				case 3, 4:
-					c.setHandler(takes(2 * time.Second))
+					setStatus(http.StatusOK)
 				case 5:
 					setPaused(true)
 				case 6, 7:
@@ -278,12 +318,12 @@ func TestEveryMessageIsInExactlyOneBurst(t *testing.T) {
 				}
 				time.Sleep(time.Duration(random.IntN(100)) * time.Millisecond)
 			}
-			c.setHandler(takes(2 * time.Second))
+			setStatus(http.StatusOK)
 			setPaused(false)
 			time.Sleep(time.Hour)
 			n.stop()
 
-			if err := checkBursts(c.received(), messages); err != nil || len(c.letters) > 0 {
+			if err := checkBursts(seen.received(), messages); err != nil || len(c.letters) > 0 {
 				t.Errorf("seed %d: %d dead letters remain: %v", seed, len(c.letters), err)
 			}
 		})

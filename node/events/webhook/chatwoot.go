@@ -15,9 +15,6 @@ import (
 	"session-manager/node/chatwoot"
 )
 
-// A Chatwoot bridge is a webhook whose calls package chatwoot makes. It checks before it repeats a request, so nearly all failures are
-// retried in place, and a conversation keeps its order.
-
 const (
 	// serverErrorTries is the number of calls, about five minutes' worth, after which a 500 is blamed on the event and not on an outage.
 	serverErrorTries = 30
@@ -25,28 +22,55 @@ const (
 	connectTimeout = 20 * time.Second
 )
 
-// bridgeResult converts the error of chatwoot.Bridge. tries is the number of earlier calls for the event.
-func bridgeResult(err error, tries int) callResult {
-	res := callResult{err: err, unsent: true}
+// chatwootTarget leaves its calls to package chatwoot. That checks before it repeats a request, so nearly all failures count as unavailable,
+// and a conversation keeps its order.
+type chatwootTarget struct{}
+
+func (chatwootTarget) wants(*hook, *account.Event) bool { return true }
+
+func (chatwootTarget) keepsOrder() bool { return true }
+
+func (chatwootTarget) deliver(ctx context.Context, d *Dispatcher, r request) result {
+	var conn connection
+	return bridgeResult(d.bridge.Deliver(conn.trace(ctx), &r.hook.Webhook, r.event, r.tries), r.tries, &conn)
+}
+
+func (chatwootTarget) test(ctx context.Context, d *Dispatcher, r request, _ string) result {
+	var conn connection
+	return bridgeResult(d.bridge.Check(conn.trace(ctx), &r.hook.Webhook), 0, &conn)
+}
+
+// bridgeResult converts the error of a Bridge. tries is the number of earlier calls for the event.
+func bridgeResult(err error, tries int, conn *connection) result {
 	if err == nil {
-		res.status = http.StatusOK
+		return result{outcome: done, status: http.StatusOK}
 	}
+
+	res := result{outcome: unavailable, err: err, onlyThisChat: errors.Is(err, chatwoot.ErrDownload)}
 	if unsure, ok := errors.AsType[*chatwoot.UnsureError](err); ok {
 		res.retryAfter = time.Until(unsure.Until)
+		res.onlyThisChat = true
 	}
 
 	if response, ok := errors.AsType[*chatwoot.StatusError](err); ok {
 		res.status = response.Status
 		res.retryAfter = parseRetryAfter(response.RetryAfter, time.Now())
-		switch response.Status {
-		case http.StatusUnauthorized, http.StatusForbidden, http.StatusRequestTimeout, http.StatusTooManyRequests:
-		case http.StatusInternalServerError:
-			res.unsent = tries < serverErrorTries
-		default:
-			res.unsent = response.Status/100 != 4
+		res.response = conn.errorResponse(response.Body)
+		if blamesEvent(response.Status, tries) {
+			res.outcome = rejected
 		}
 	}
 	return res
+}
+
+func blamesEvent(status, tries int) bool {
+	switch status {
+	case http.StatusUnauthorized, http.StatusForbidden, http.StatusRequestTimeout, http.StatusTooManyRequests:
+		return false
+	case http.StatusInternalServerError:
+		return tries >= serverErrorTries
+	}
+	return status/100 == 4
 }
 
 // validateChatwoot checks the settings that are specific to the format chatwoot.
@@ -92,5 +116,5 @@ func (s *Service) connect(ctx context.Context, w, old *account.Webhook) error {
 	if err == nil || errors.Is(err, account.ErrStoreUnavailable) {
 		return err
 	}
-	return fmt.Errorf("%w: %s", account.ErrUnverified, callResult{err: err}.reason())
+	return fmt.Errorf("%w: %s", account.ErrUnverified, result{err: err}.reason())
 }

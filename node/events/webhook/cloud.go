@@ -81,13 +81,13 @@ func (d *Dispatcher) challenge(ctx context.Context, h *hook, text string) (reaso
 	defer cancel()
 	request, err := h.newRequest(ctx, http.MethodGet, nil)
 	if err != nil {
-		return callResult{err: err}.reason()
+		return result{err: err}.reason()
 	}
 	query := url.Values{"hub.mode": {"subscribe"}, "hub.verify_token": {h.VerifyToken}, "hub.challenge": {text}}.Encode()
 	request.URL.RawQuery = strings.TrimPrefix(request.URL.RawQuery+"&"+query, "&")
 	response, err := d.transport.RoundTrip(request)
 	if err != nil {
-		return callResult{err: err}.reason()
+		return result{err: err}.reason()
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
@@ -95,7 +95,7 @@ func (d *Dispatcher) challenge(ctx context.Context, h *hook, text string) (reaso
 	}
 	echo, err := io.ReadAll(io.LimitReader(response.Body, int64(len(text))+1))
 	if err != nil {
-		return callResult{err: err}.reason()
+		return result{err: err}.reason()
 	}
 	if string(echo) != text {
 		return "the endpoint returned 200, but the body was not exactly hub.challenge"

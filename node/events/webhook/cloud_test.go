@@ -149,8 +149,8 @@ func TestCloudFormatTestEvent(t *testing.T) {
 	registry := NewRegistry(store, store, store.publish, slog.New(slog.DiscardHandler))
 	dispatcher := New(Config{Registry: registry, Transport: r, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
 	service := &Service{Registry: registry, Dispatcher: dispatcher}
-	if status, reason, err := service.Test(t.Context(), 51, "wh_1", "5491100000051"); status != 200 || err != nil {
-		t.Fatal(status, reason, err)
+	if attempt, err := service.Test(t.Context(), 51, "wh_1", "5491100000051"); err != nil || attempt.Status != 200 {
+		t.Fatal(attempt, err)
 	}
 	if body := string(r.received()[0].body); !strings.Contains(body, `{"display_phone_number":"5491100000051"`) ||
 		!strings.Contains(body, `"from":"12025550100"`) || !strings.Contains(body, `"text":{"body":"webhook.test"}`) {

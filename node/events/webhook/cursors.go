@@ -59,7 +59,7 @@ func (d *Dispatcher) missingCursors() (queues []*AccountQueue, version int) {
 	return queues, d.version
 }
 
-// readCursorBatch reads the cursors and marked dead letters of the given queues, and opens their backlogs.
+// readCursorBatch reads the cursors and pending deliveries of the given queues, and opens their lanes.
 func (d *Dispatcher) readCursorBatch(ctx context.Context, queues []*AccountQueue, version int) error {
 	accounts, unsaved := make([]ownership.Cliente, len(queues)), make(map[*AccountQueue][]string)
 	unsavedCursors := make(map[*AccountQueue][]account.Cursor)
@@ -69,8 +69,8 @@ func (d *Dispatcher) readCursorBatch(ctx context.Context, queues []*AccountQueue
 		for webhook, sequence := range q.cursors {
 			unsavedCursors[q] = append(unsavedCursors[q], account.Cursor{Webhook: webhook, Sequence: sequence})
 		}
-		for _, l := range q.deadLetters {
-			if l.Marked && !slices.Contains(unsaved[q], l.Webhook) {
+		for _, l := range q.deliveries {
+			if l.State.IsPending() && !slices.Contains(unsaved[q], l.Webhook) {
 				unsaved[q] = append(unsaved[q], l.Webhook)
 			}
 		}
@@ -80,7 +80,7 @@ func (d *Dispatcher) readCursorBatch(ctx context.Context, queues []*AccountQueue
 	if err != nil {
 		return err
 	}
-	marked, err := d.deliveries.Marked(ctx, accounts)
+	pending, err := d.deliveries.WithPending(ctx, accounts)
 	if err != nil {
 		return err
 	}
@@ -89,15 +89,15 @@ func (d *Dispatcher) readCursorBatch(ctx context.Context, queues []*AccountQueue
 	for _, q := range queues {
 		if !q.closing && !q.done {
 			c := q.hold.Cliente()
-			q.openBacklogs(append(unsavedCursors[q], cursors[c]...), append(unsaved[q], marked[c]...), version)
+			q.openLanes(append(unsavedCursors[q], cursors[c]...), append(unsaved[q], pending[c]...), version)
 		}
 	}
 	return nil
 }
 
-// openBacklogs opens a backlog for each webhook that was activated up to version and still has events to receive.
-// marked lists the webhooks that have events marked for redelivery.
-func (q *AccountQueue) openBacklogs(cursors []account.Cursor, marked []string, version int) {
+// openLanes opens a lane for each webhook that was activated up to version and still has events to receive.
+// pending lists the webhooks that have pending deliveries.
+func (q *AccountQueue) openLanes(cursors []account.Cursor, pending []string, version int) {
 	after := make(map[string]int64, len(cursors))
 	for _, cursor := range cursors {
 		after[cursor.Webhook] = max(after[cursor.Webhook], cursor.Sequence)
@@ -106,13 +106,13 @@ func (q *AccountQueue) openBacklogs(cursors []account.Cursor, marked []string, v
 		if !h.active() || h.version() <= q.readVersion || h.activeVersion > version {
 			continue
 		}
-		if slices.Contains(marked, h.ID) {
-			b := q.backlogFor(h, deferred, 0)
-			b.hasMore, b.marked = true, 0
-			b.expedite(time.Now())
+		if slices.Contains(pending, h.ID) {
+			l := q.openDeliveryLane(h)
+			l.loadAfter(0)
+			l.expedite(time.Now())
 		}
 		if at := max(after[h.ID], q.cursors[h.ID]); h.activeVersion > q.readVersion && at < q.last {
-			q.backlogFor(h, ordered, at).schedule()
+			q.openLogLane(h, at).schedule()
 		}
 	}
 	q.readVersion = version

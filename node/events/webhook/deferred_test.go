@@ -46,7 +46,7 @@ func TestBadEventBecomesDeadLetter(t *testing.T) {
 				if !slices.Equal(got, []int64{1, 3, 4}) {
 					t.Fatalf("other events delivered after %v: %v", within, got)
 				}
-				dead := func() []account.DeadLetter {
+				dead := func() []account.Delivery {
 					t.Helper()
 					letters, err := n.service.DeadLetters(t.Context(), 51, w.ID, 0, 10)
 					if err != nil {
@@ -60,7 +60,7 @@ func TestBadEventBecomesDeadLetter(t *testing.T) {
 				}
 				time.Sleep(2 * time.Minute)
 				letters, tries := dead(), len(c.callTimes()["evt_51_2"])
-				if len(letters) != 1 || letters[0].Sequence != 2 || letters[0].Status != status || letters[0].Tries != tries || tries < 5 {
+				if len(letters) != 1 || letters[0].Sequence() != 2 || letters[0].Status != status || letters[0].Tries != tries || tries < 5 {
 					t.Fatalf("dead letters %+v", letters)
 				}
 				if _, err := n.service.DeadLetters(t.Context(), 52, w.ID, 0, 10); err != account.ErrNoWebhook {
@@ -215,17 +215,17 @@ func TestEventDeferredDuringShutdownIsSaved(t *testing.T) {
 			if pauses {
 				paused, _ := n.service.Get(t.Context(), 51, w.ID)
 				paused.Paused = true
-				n.setWebhooks([]target{targetOf(&paused)}, []account.Webhook{paused})
+				n.setWebhooks([]selection{selectionOf(&paused)}, []account.Webhook{paused})
 				time.Sleep(time.Second)
 				n.Dispatcher.mu.Lock()
 				defer n.Dispatcher.mu.Unlock()
-				if len(o.backlogs) > 0 {
+				if len(o.lanes) > 0 {
 					t.Error("a paused webhook has a backlog")
 				}
 			} else if o.release(); time.Since(start) > 300*time.Millisecond {
 				t.Errorf("the release took %v", time.Since(start))
 			}
-			if synctest.Wait(); len(c.letters) != 1 || !c.letters[0].Marked {
+			if synctest.Wait(); len(c.letters) != 1 || !c.letters[0].State.IsPending() {
 				t.Errorf("stored dead letters = %+v, want one that is marked", c.letters)
 			}
 		})
@@ -275,7 +275,7 @@ func TestLastEventDelaysNoDeadLetter(t *testing.T) {
 		}
 		time.Sleep(6 * time.Minute)
 		synctest.Wait()
-		if dead, _ := c.DeadLetters(t.Context(), w.ID, 0, 0, 10); len(dead) != 1 || dead[0].Sequence != 1 {
+		if dead, _ := c.DeadLetters(t.Context(), w.ID, 0, 0, 10); len(dead) != 1 || dead[0].Sequence() != 1 {
 			t.Errorf("dead letters %+v", c.letters)
 		}
 	})

@@ -11,17 +11,24 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"session-manager/node/chatwoot"
+	"session-manager/node/account"
 	"session-manager/node/lib/fair"
 	"session-manager/node/lib/lograte"
 	"session-manager/node/ownership"
 )
 
+// Bridge makes the calls to Chatwoot. chatwoot.Bridge documents the methods.
+type Bridge interface {
+	Deliver(ctx context.Context, w *account.Webhook, e *account.Event, tries int) error
+	Check(ctx context.Context, w *account.Webhook) error
+	Connect(ctx context.Context, w, old *account.Webhook) error
+}
+
 // Config holds the dependencies and settings of a Dispatcher.
 type Config struct {
 	Deliveries DeliveryStore
 	BotPauses  BotPauses
-	Bridge     *chatwoot.Bridge
+	Bridge     Bridge
 	Registry   *Registry
 	Transport  http.RoundTripper // usually from NewTransport, with half of MaxConns
 	MaxConns   int               // limit of open connections: half for calls, half idle; 0: 1024
@@ -34,7 +41,7 @@ type Config struct {
 type Dispatcher struct {
 	deliveries DeliveryStore
 	botPauses  BotPauses
-	bridge     *chatwoot.Bridge
+	bridge     Bridge
 	registry   *Registry
 	transport  http.RoundTripper
 	timing     Timing
@@ -49,12 +56,12 @@ type Dispatcher struct {
 	staleCursors chan struct{}  // capacity 1: signals that cursors may have to be read
 	pools        pools
 
-	mu        sync.Mutex // guards the fields below, and all queues, backlogs and endpoints
+	mu        sync.Mutex // guards the fields below, and all queues, lanes and endpoints
 	closed    bool
 	queues    map[*AccountQueue]struct{}
 	endpoints map[laneKey]*endpoint     // only those with waiting events or a pause
 	failing   map[string]failure        // the stored failure state, by webhook ID
-	urlPools  map[urlLane]*urlPool      // only those that a worker uses
+	urlPools  map[urlKey]*urlPool       // only those that a worker uses
 	gone      map[ownership.Cliente]int // the numbers of disabled webhooks, which are used for accounts that hooks lacks
 	hooks     hookIndex
 	version   int // counts changes of hooks
@@ -69,7 +76,7 @@ func New(cfg Config) *Dispatcher {
 		deliveries: cfg.Deliveries, registry: cfg.Registry, transport: cfg.Transport, timing: cfg.Timing.withDefaults(), log: cfg.Log,
 		maxCalls: max(calls/8, 1), staleCursors: make(chan struct{}, 1), pools: newPools(calls),
 		queues: make(map[*AccountQueue]struct{}), endpoints: make(map[laneKey]*endpoint), failing: make(map[string]failure),
-		urlPools: make(map[urlLane]*urlPool), hooks: newHookIndex(), unsaved: newUnsavedState(), botPauses: cfg.BotPauses,
+		urlPools: make(map[urlKey]*urlPool), hooks: newHookIndex(), unsaved: newUnsavedState(), botPauses: cfg.BotPauses,
 		bridge: cfg.Bridge,
 	}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
@@ -123,7 +130,7 @@ func (d *Dispatcher) endpointFor(k laneKey) *endpoint {
 	e := d.endpoints[k]
 	if e == nil {
 		e = &endpoint{laneKey: k, dispatcher: d, limit: max(d.maxCalls/8, 1)}
-		if k.lane == transient {
+		if k.kind == liveKind {
 			e.limit = d.maxCalls
 		}
 		d.endpoints[k] = e
@@ -138,13 +145,18 @@ func (d *Dispatcher) lag() time.Duration {
 	defer d.mu.Unlock()
 	var oldest time.Duration
 	for q := range d.queues {
-		for _, b := range q.backlogs {
-			if !b.oldest.IsZero() {
-				oldest = max(oldest, now.Sub(b.oldest))
-			}
-			for _, ev := range b.deferred {
-				if ev.blamed.IsZero() { // the event waits for the endpoint
-					oldest = max(oldest, now.Sub(ev.firstFailure()))
+		for _, l := range q.lanes {
+			switch content := l.content.(type) {
+			case *logLane:
+				if !content.oldest.IsZero() {
+					oldest = max(oldest, now.Sub(content.oldest))
+				}
+			case *deliveryLane:
+				for _, pending := range content.all {
+					isQuietTime := pending.Tries == 0 && pending.due.After(now)
+					if pending.blamed.IsZero() && !isQuietTime { // it waits for the endpoint
+						oldest = max(oldest, now.Sub(pending.firstFailure()))
+					}
 				}
 			}
 		}

@@ -234,7 +234,7 @@ func TestIdleAccountsUseNoResources(t *testing.T) {
 		n.Dispatcher.mu.Lock()
 		backlogs, endpoints, queued := 0, len(n.endpoints)+len(n.urlPools), n.pools.queuedBytes.InUse()
 		for p := range n.queues {
-			backlogs += len(p.backlogs)
+			backlogs += len(p.lanes)
 		}
 		n.Dispatcher.mu.Unlock()
 		if backlogs != 0 || endpoints != 0 || queued != 0 {

@@ -1,27 +1,43 @@
-// Package webhook posts an account's events to subscribed URLs: in order, signed, at least once. Start reading at
-// Dispatcher, then AccountQueue and worker.deliver.
+// Package webhook sends an account's events to its webhooks: in order, signed, and at least once.
 //
-//	routes ─► Service ─► store ◄─ Registry: keeps the webhooks of this node's accounts in memory
-//	                                 │
-//	log ─► AccountQueue (one per owned account) ─► backlog (what one webhook hasn't received) ─► endpoint ─► HTTP
-//	          └─► DeliveryStore: cursors and dead letters, in batches, under the fence
+// # The path of an event
 //
-// A backlog exists only while there is something to deliver, so a webhook that has received all of an account's events
-// costs no memory and no goroutine for that account. An endpoint belongs to one webhook. It sends one event of each
-// backlog at a time and limits how many backlogs it serves concurrently, so a slow account or endpoint doesn't delay
-// the others. Pending events stay in the log, so memory use doesn't grow with the size of a backlog.
+// An account's owner has an AccountQueue, with up to three lanes for each webhook. A lane exists only while it has something to send.
 //
-// Accounts share the node's calls, store calls and queued bytes through fair pools (pools.go), so an account with many
-// webhooks that hang leaves room for the others. A worker holds at most maxBatchBytes of events, or one longer event.
+//	event log ─► logLane ──────────────────────────► target ─► the receiver
+//	                └─► deliveryLane (stored) ──────►
+//	live events ─► liveLane (one call, no retry) ───►
 //
-// A call that was never written, or that got a 503, had no effect. Its event is retried in place, quickly at first, and
-// keeps its order through an outage. If a later event reaches the receiver meanwhile (worker.probe), the earlier ones
-// move to the deferred lane.
+// The logLane sends one event at a time, and stores only a cursor. Each format has a target (target.go), which makes the call and returns
+// one of three outcomes:
 //
-// After any other failure the receiver may have acted on the event, so the call counts as an attempt. The event moves
-// to the deferred lane immediately, where its attempts are limited, stored and spread over Timing.MaxAge (schedule.go).
-// Any accepted event brings the retries forward (recovery.go).
+//   - done: the cursor moves on.
+//   - unavailable, as after a 503 or without a connection: the receiver did nothing. The lane repeats the call, and later events wait in the
+//     log. If one of them gets through as a probe (probe.go), the events before it become deliveries.
+//   - rejected, as after a 500 or a timeout: the receiver may have acted on the event, so the call counts as an attempt. The event becomes
+//     a delivery, and the cursor moves on.
 //
-// For a webhook with bursts, the ordered lane doesn't send messages. It groups them (collect.go), and the deferred lane sends the groups
-// (burst.go).
+// # Deliveries
+//
+// A delivery holds events that the cursor has passed. It is stored in the same commit as that cursor, so the account's next owner continues
+// it. Besides failed events, the logLane hands over those whose calls are slow: a bot's messages, which are joined into bursts (burst.go),
+// and files for Chatwoot. Such a delivery has a chat. It waits for the earlier deliveries of that chat, and for no others.
+//
+//	collecting ─┐
+//	waiting ────┴─► sending ─► done
+//	   ▲             ▲ │ │
+//	   │    retrying ┴◄┘ └───► dead
+//	   └────── a redrive ───────┘
+//
+// retry.go decides what follows a failed call, without I/O or a clock. Read it next. send.go applies its decisions.
+//
+// # Sharing a node
+//
+// An endpoint (endpoint.go) schedules the lanes of one kind for one webhook, which may serve many accounts, and pauses them in an outage.
+// It runs a lane that is due on a worker. Calls, store calls and queued bytes come from fair pools (pools.go), so an account whose webhooks
+// hang leaves room for the others.
+//
+// Dispatcher.mu guards all queues, lanes, deliveries and endpoints. A worker holds it except inside worker.unlocked, where all I/O happens.
+//
+// Service implements the API on any node, and Registry tells the owners about changed webhooks.
 package webhook

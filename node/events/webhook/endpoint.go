@@ -2,10 +2,11 @@ package webhook
 
 import (
 	"container/heap"
+	"math/rand/v2"
 	"time"
 )
 
-// endpoint is a lane of a webhook with the backlogs that wait for it. Dispatcher.mu guards it.
+// endpoint schedules the lanes of one kind for one webhook. Dispatcher.mu guards it.
 //
 // A failure may be caused by an event or by the endpoint. If more than quickTries consecutive calls don't reach the
 // receiver, and they were for more than one event, the endpoint is at fault: it is paused and then gets one call at a
@@ -16,78 +17,101 @@ import (
 //
 // The number of concurrent calls starts low for a new endpoint and at one after an outage. Each success raises it by
 // one, up to Dispatcher.maxCalls. An endpoint that hangs therefore occupies few slots, and a recovering one isn't
-// overrun by its backlog. Each call serves a different backlog. The other lanes pause with the ordered one, and their
+// overrun by the waiting events. Each call serves a different lane. The endpoints of the other kinds pause with that of the log, and their
 // limit is constant.
 type endpoint struct {
 	laneKey
-	dispatcher       *Dispatcher
-	waiting          dueHeap[*backlog] // ordered by due time
-	busy             int               // workers running
-	limit            int               // maximum number of concurrent calls
-	failures         int               // consecutive failed calls
-	since            time.Time         // time of the first of them
-	firstEvent       string            // ID of the event that failed first
-	multipleEvents   bool              // another event has failed since
-	pauses           int               // pauses since the last success
-	down             bool
-	pauseEnd         time.Time             // no calls before this time
-	throttled        *AccountQueue         // account whose event last got a Retry-After
-	limitsPerAccount bool                  // another account's event was accepted after that, so pauses apply per account
-	rejected         int                   // events whose first attempt has failed since the last success
-	stalled          map[*backlog]struct{} // deferred lane: backlogs with events that Dispatcher.resume retries early
+	dispatcher *Dispatcher
+	waiting    dueHeap[*lane] // ordered by due time
+	lanes      int            // open lanes, including those that wait for their own calls
+	busy       int            // workers running
+	limit      int            // maximum number of concurrent calls
+	outage
+	throttled        *AccountQueue              // account whose event last got a Retry-After
+	limitsPerAccount bool                       // another account's event was accepted after that, so pauses apply per account
+	stalled          map[*deliveryLane]struct{} // lanes whose deliveries Dispatcher.resume retries early
 	timer            *time.Timer
+}
+
+// outage describes the failures since an endpoint last accepted an event.
+type outage struct {
+	failures       int       // consecutive failed calls
+	since          time.Time // time of the first of them
+	firstEvent     string    // ID of the event that failed first
+	multipleEvents bool      // another event has failed since
+	pauses         int       // pauses since the last success
+	down           bool
+	pauseEnd       time.Time // no calls before this time
+	rejected       int       // events whose first attempt has failed since the last success
 }
 
 // pausedUntil returns the time before which no call may start.
 func (e *endpoint) pausedUntil() time.Time {
-	if orderedLane := e.dispatcher.endpoints[laneKey{e.webhook, ordered}]; orderedLane != nil {
-		return orderedLane.pauseEnd
+	if log := e.dispatcher.endpoints[laneKey{e.webhook, logKind}]; log != nil {
+		return log.pauseEnd
 	}
 	return e.pauseEnd
 }
 
-// isFailing reports whether the ordered lane of the webhook delivers nothing, and not because of a single event.
+// isFailing reports whether the logLane of the webhook delivers nothing, and not because of a single event.
 func (e *endpoint) isFailing() bool {
-	orderedLane := e.dispatcher.endpoints[laneKey{e.webhook, ordered}]
-	return orderedLane != nil && (orderedLane.pauses > 0 || orderedLane.rejected > 1)
+	log := e.dispatcher.endpoints[laneKey{e.webhook, logKind}]
+	return log != nil && (log.pauses > 0 || log.rejected > 1)
 }
 
-// dispatch starts workers for the backlogs that are due, and sets the timer for the next one.
+// dispatch starts workers for the lanes that are due, and sets the timer for the next one.
 func (e *endpoint) dispatch() {
 	now := time.Now()
 	for len(e.waiting) > 0 && !e.dispatcher.closed {
-		b := e.waiting[0]
-		due := later(e.pausedUntil(), b.pausedUntil())
+		l := e.waiting[0]
+		due := later(e.pausedUntil(), l.pausedUntil())
 		paused := due.After(now)
 		if e.down && !e.dispatcher.unsaved.isFull() { // expired events become dead letters without another call
-			due = earlier(due, b.expires())
+			due = earlier(due, l.content.(*logLane).expires())
 		}
 		switch {
-		case b.due.After(now):
-			e.dispatchAfter(b.due.Sub(now))
+		case l.due.After(now):
+			e.dispatchAfter(l.due.Sub(now))
 			return
 		case due.After(now):
-			b.due = due
+			l.due = due
 			heap.Fix(&e.waiting, 0)
 		case paused && e.busy < e.dispatcher.maxCalls, e.busy < e.limit:
 			heap.Pop(&e.waiting)
-			b.busy = true
-			e.busy++
-			e.dispatcher.workers.Go(func() { e.dispatcher.work(b, e, !paused) })
+			e.run(l, paused)
 		default:
 			return // a worker calls dispatch again when it ends
 		}
 	}
-	if len(e.waiting) > 0 || e.busy > 0 || e.down || e.pauseEnd.After(now) {
+	if e.lanes > 0 || e.down || e.pauseEnd.After(now) {
 		return
 	}
-	if e.lane == ordered && e.dispatcher.endpoints[laneKey{e.webhook, deferred}] != nil { // the deferred lane needs the record of failures
+	if e.kind == logKind && e.dispatcher.endpoints[laneKey{e.webhook, deliveryKind}] != nil { // the deliveryLane needs the record of failures
 		return
 	}
 	e.stop()
-	if orderedLane := e.dispatcher.endpoints[laneKey{e.webhook, ordered}]; orderedLane != nil && e.lane == deferred {
-		orderedLane.dispatch()
+	if log := e.dispatcher.endpoints[laneKey{e.webhook, logKind}]; log != nil && e.kind == deliveryKind {
+		log.dispatch()
 	}
+}
+
+// run starts the worker for a lane that is due.
+func (e *endpoint) run(l *lane, paused bool) {
+	if l.isStopped() { // one of its calls is still in flight, and will close it
+		return
+	}
+	l.busy = true
+	l.due = time.Time{}
+	e.busy++
+
+	l.startWorker(urlKey{url: l.hook.URL, kind: l.kind}, func(w *worker) {
+		w.paused = paused
+		l.content.run(w)
+	}, func() {
+		l.busy = false
+		e.busy--
+		l.requeue()
+	})
 }
 
 // dispatchAfter schedules a call of dispatch.
@@ -112,18 +136,17 @@ func (e *endpoint) stop() {
 	}
 }
 
-// add queues a backlog until due.
-func (e *endpoint) add(b *backlog, due time.Time) {
-	b.due = due
-	heap.Push(&e.waiting, b)
+// add queues a lane until due.
+func (e *endpoint) add(l *lane, due time.Time) {
+	l.due = due
+	heap.Push(&e.waiting, l)
 	e.dispatch()
 }
 
-// remove takes a waiting backlog out of the queue.
-func (e *endpoint) remove(b *backlog) {
-	delete(e.stalled, b)
-	if b.index >= 0 {
-		heap.Remove(&e.waiting, b.index)
+// remove takes a waiting lane out of the queue.
+func (e *endpoint) remove(l *lane) {
+	if l.index >= 0 {
+		heap.Remove(&e.waiting, l.index)
 	}
 }
 
@@ -131,12 +154,14 @@ func (e *endpoint) remove(b *backlog) {
 // pause ends, but pauses of individual accounts don't.
 func (e *endpoint) recordSuccess(q *AccountQueue) (wasDown bool) {
 	e.limitsPerAccount = e.limitsPerAccount || e.throttled != nil && e.throttled != q
-	wasDown, wasPaused := e.down, !e.pauseEnd.IsZero()
-	e.failures, e.multipleEvents, e.pauses, e.down, e.pauseEnd = 0, false, 0, false, time.Time{}
-	e.limit, e.rejected = min(e.limit+1, e.dispatcher.maxCalls), 0
+	wasDown = e.down
+	wasPaused := !e.pauseEnd.IsZero()
+	e.outage = outage{}
+	e.limit = min(e.limit+1, e.dispatcher.maxCalls)
+
 	if wasPaused {
-		for ln := range transient + 1 {
-			if other := e.dispatcher.endpoints[laneKey{e.webhook, ln}]; other != nil {
+		for _, kind := range laneKinds {
+			if other := e.dispatcher.endpoints[laneKey{e.webhook, kind}]; other != nil {
 				other.reset()
 			}
 		}
@@ -147,8 +172,10 @@ func (e *endpoint) recordSuccess(q *AccountQueue) (wasDown bool) {
 // recordRejection records the failed first attempt of an event. The receiver is reachable, so the backoff of an outage
 // ends. A response also raises the limit on calls; otherwise accounts would wait for each other at a receiver that acts
 // on events and then rejects them.
-func (e *endpoint) recordRejection(res callResult) {
-	e.rejected, e.pauses, e.down = e.rejected+1, 0, false
+func (e *endpoint) recordRejection(res result) {
+	e.rejected++
+	e.pauses = 0
+	e.down = false
 	if res.status != 0 {
 		e.limit = min(e.limit+1, e.dispatcher.maxCalls)
 	}
@@ -164,20 +191,23 @@ func (e *endpoint) recordFailure(now time.Time, q *AccountQueue, event string, w
 		wait = 0
 	}
 	if e.failures == 0 {
-		e.since, e.firstEvent = now, event
+		e.since = now
+		e.firstEvent = event
 	}
 	e.failures++
 	e.multipleEvents = e.multipleEvents || event != e.firstEvent
 	// Calls that were in flight when a pause began don't start another.
 	if e.multipleEvents && e.failures > quickTries && !e.pauseEnd.After(now) {
 		e.pauses++
-		wait = max(wait, t.backoff(t.Retry, e.pauses))
+		wait = max(wait, t.backoff(t.Retry, e.pauses, rand.Float64()))
 	}
 	if !e.down && e.pauses >= quickTries {
-		e.down, wentDown = true, true
+		e.down = true
+		wentDown = true
 	}
 	if wait > 0 {
-		e.limit, e.pauseEnd = 1, later(e.pauseEnd, now.Add(wait))
+		e.limit = 1
+		e.pauseEnd = later(e.pauseEnd, now.Add(wait))
 	}
 	return wentDown
 }
@@ -197,42 +227,21 @@ func (e *endpoint) expire() {
 	if !e.down {
 		return
 	}
-	for _, b := range e.waiting {
-		b.due = earlier(b.due, b.expires())
+	for _, l := range e.waiting {
+		l.due = earlier(l.due, l.content.(*logLane).expires())
 	}
 	heap.Init(&e.waiting)
 	e.dispatch()
 }
 
-// reset makes all backlogs due now. It is called after a webhook was changed or dead letters were redriven. The limit on calls
+// reset makes all lanes due now. It is called after a webhook was changed or dead letters were redriven. The limit on calls
 // stays.
 func (e *endpoint) reset() {
 	now := time.Now()
 	e.pauseEnd = time.Time{}
-	for _, b := range e.waiting {
-		b.due = now
+	for _, l := range e.waiting {
+		l.due = now
 	}
 	heap.Init(&e.waiting)
 	e.dispatch()
 }
-
-func earlier(a, b time.Time) time.Time {
-	if a.Before(b) {
-		return a
-	}
-	return b
-}
-
-func later(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
-	}
-	return b
-}
-
-// before implements heapItem. Backlogs are ordered by due time, and ties go to the one that failed least recently.
-func (b *backlog) before(o *backlog) bool {
-	return b.due.Before(o.due) || b.due.Equal(o.due) && b.lastFailure.Before(o.lastFailure)
-}
-
-func (b *backlog) setIndex(i int) { b.index = i }

@@ -1,7 +1,6 @@
 package webhook
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -9,6 +8,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptrace"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -36,7 +36,7 @@ type call struct {
 }
 
 // receiver fakes all endpoints. handler returns the status of each call and header name-value pairs; status 0 refuses
-// the connection.
+// the connection. The header Body is also the body of the response.
 type receiver struct {
 	mu            sync.Mutex // guards calls
 	calls         []call
@@ -85,7 +85,7 @@ func (r *receiver) RoundTrip(req *http.Request) (*http.Response, error) {
 	for i := 0; i < len(pairs); i += 2 {
 		header.Set(pairs[i], pairs[i+1])
 	}
-	response := &http.Response{StatusCode: status, Header: header, Body: io.NopCloser(bytes.NewReader(nil))}
+	response := &http.Response{StatusCode: status, Header: header, Body: io.NopCloser(strings.NewReader(header.Get("Body")))}
 	if r.endlessBodies {
 		response.Body = openBody{req.Context()}
 	}
@@ -119,6 +119,7 @@ type cluster struct {
 	*testing.T
 	*fakeStore
 	*receiver
+	desk  fakeDesk
 	token int64
 }
 
@@ -141,7 +142,7 @@ func (c *cluster) start(timing Timing) *node {
 	registry.poll = refreshInterval + pollInterval
 	n := &node{cluster: c, Dispatcher: New(Config{
 		Deliveries: c.fakeStore, Registry: registry, Transport: c.receiver, Timing: timing, Metrics: prometheus.NewRegistry(),
-		BotPauses: c.fakeStore, Log: slog.New(slog.DiscardHandler),
+		BotPauses: c.fakeStore, Bridge: &c.desk, Log: slog.New(slog.DiscardHandler),
 	})}
 	n.service = &Service{Registry: registry, DeadLetterStore: c.fakeStore, Dispatcher: n.Dispatcher}
 	ctx, cancel := context.WithCancel(context.Background())

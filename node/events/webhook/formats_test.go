@@ -108,7 +108,7 @@ func TestHubBody(t *testing.T) {
 		`{"type":"text","text":"¿hola?","from":"700000000000001@lid","phone":null}`:                     "700000000000001@lid",
 	} {
 		e := &account.Event{Name: "message", At: time.Unix(1767530096, 0), Payload: []byte(payload)}
-		body, err := encodeBody(&hook{Webhook: account.Webhook{Format: "hub"}}, 51, e)
+		body, err := encodeHub(new(account.Webhook), 51, e)
 		want := `{"cliente_id":51,"from":"` + from + `","message":"¿hola?","timestamp":1767530096}`
 		if err != nil || string(body) != want {
 			t.Errorf("%s, %v, want %s", body, err, want)

@@ -1,13 +1,14 @@
 package webhook
 
 import (
+	"crypto/sha256"
+	"encoding/binary"
 	"encoding/json"
 	"reflect"
 	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/address"
-	"session-manager/node/cloudapi"
 )
 
 // hook is an immutable copy of a webhook. A changed webhook gets a new hook.
@@ -24,28 +25,18 @@ func (h *hook) active() bool { return h.Enabled && !h.Paused }
 
 // wants reports whether the webhook should receive the event. It parses the payload only if the settings depend on it.
 func (h *hook) wants(e *account.Event) bool {
-	if !h.Reads(e.Name) || h.ignores(e) {
-		return false
-	}
-	switch h.Format {
-	case account.FormatHub:
-		_, ok := hubText(e)
-		return ok
-	case account.FormatCloud:
-		return cloudapi.Wants(&h.Webhook, e)
-	}
-	return true
+	return h.Reads(e.Name) && !h.ignores(e) && h.target().wants(h, e)
 }
 
 // subject holds the fields of a payload that decide whether and how a webhook gets the event.
 type subject struct {
-	Chat           string `json:"chat"`
-	From           string `json:"from"`
-	FromMe         *bool  `json:"from_me"`
-	LID            string `json:"lid"`
-	IsGroup        bool   `json:"is_group"`
-	History        bool   `json:"history"`
-	BotPausedUntil string `json:"bot_paused_until"`
+	Chat           string    `json:"chat"`
+	From           string    `json:"from"`
+	FromMe         *bool     `json:"from_me"`
+	LID            string    `json:"lid"`
+	Media          *struct{} `json:"media"`
+	History        bool      `json:"history"`
+	BotPausedUntil string    `json:"bot_paused_until"`
 }
 
 func subjectOf(e *account.Event) (s subject) {
@@ -54,6 +45,20 @@ func subjectOf(e *account.Event) (s subject) {
 }
 
 func (s *subject) addresses() address.Chat { return address.InEvent(s.Chat, "", s.LID) }
+
+// chatHash returns the value for account.Delivery.Chat, which is 0 if s is nil.
+func (s *subject) chatHash() int64 {
+	if s == nil {
+		return 0
+	}
+	sum := sha256.Sum256([]byte(s.addresses().IndexKey()))
+	return int64(binary.BigEndian.Uint64(sum[:]))
+}
+
+// isSameSender reports whether two messages come from the same person. One of them may lack an address.
+func (s *subject) isSameSender(other *subject) bool {
+	return s.From == other.From || s.LID != "" && s.LID == other.LID
+}
 
 // ignores reports whether the webhook's settings exclude the event.
 func (h *hook) ignores(e *account.Event) bool {

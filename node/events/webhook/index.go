@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -52,7 +53,7 @@ func (d *Dispatcher) addQueue(q *AccountQueue) {
 		d.hooks.byAccount[c] = new(accountHooks)
 	}
 	d.hooks.byAccount[c].queues++
-	d.registry.load(target{cliente: c})
+	d.registry.load(selection{cliente: c})
 }
 
 // removeQueue removes a queue that has ended. The account's webhooks go with its last queue. The caller must hold mu.
@@ -64,17 +65,17 @@ func (d *Dispatcher) removeQueue(q *AccountQueue) {
 		return
 	}
 	delete(d.hooks.byAccount, c)
-	for _, id := range d.replaceHooks(own, targetSet{{cliente: c}: {}}, nil) {
+	for _, id := range d.replaceHooks(own, selectionSet{{cliente: c}: {}}, nil) {
 		d.resetEndpoints(id)
 	}
 }
 
 // followed implements follower.
-func (d *Dispatcher) followed() (all []target) {
+func (d *Dispatcher) followed() (all []selection) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for c := range d.hooks.byAccount {
-		all = append(all, target{cliente: c})
+		all = append(all, selection{cliente: c})
 	}
 	return all
 }
@@ -86,10 +87,10 @@ func (d *Dispatcher) follows(c ownership.Cliente) bool {
 	return d.hooks.byAccount[c] != nil
 }
 
-// setWebhooks implements follower. It also updates the backlogs that the changes affect.
-func (d *Dispatcher) setWebhooks(targets []target, webhooks []account.Webhook) {
-	read, byAccount := make(targetSet), make(map[ownership.Cliente][]account.Webhook)
-	for _, t := range targets {
+// setWebhooks implements follower. It also updates the lanes that the changes affect.
+func (d *Dispatcher) setWebhooks(selections []selection, webhooks []account.Webhook) {
+	read, byAccount := make(selectionSet), make(map[ownership.Cliente][]account.Webhook)
+	for _, t := range selections {
 		read[t], byAccount[t.cliente] = struct{}{}, nil
 	}
 	for _, w := range webhooks {
@@ -104,7 +105,7 @@ func (d *Dispatcher) setWebhooks(targets []target, webhooks []account.Webhook) {
 		if own == nil { // the account was released during the read
 			continue
 		}
-		if !own.loaded && read.covers(target{cliente: c}) {
+		if !own.loaded && read.covers(selection{cliente: c}) {
 			own.loaded, firstLoad = true, true
 		}
 		for _, id := range d.replaceHooks(own, read, found) {
@@ -113,7 +114,7 @@ func (d *Dispatcher) setWebhooks(targets []target, webhooks []account.Webhook) {
 	}
 	if len(changed) > 0 {
 		d.version++
-		d.updateBacklogs(changed)
+		d.updateLanes(changed)
 		_, global := byAccount[allAccounts]
 		for q := range d.queues {
 			if _, own := byAccount[q.hold.Cliente()]; own || global {
@@ -131,7 +132,7 @@ func (d *Dispatcher) setWebhooks(targets []target, webhooks []account.Webhook) {
 
 // replaceHooks replaces those webhooks of one account that were read, and returns the IDs of the ones that were added, changed or
 // removed. Their hooks get the next Dispatcher.version. The caller must hold mu.
-func (d *Dispatcher) replaceHooks(own *accountHooks, read targetSet, webhooks []account.Webhook) (changed []string) {
+func (d *Dispatcher) replaceHooks(own *accountHooks, read selectionSet, webhooks []account.Webhook) (changed []string) {
 	list, found := make([]*hook, len(webhooks)), make(map[string]bool, len(webhooks))
 	for i, w := range webhooks {
 		h := d.hooks.byID[w.ID]
@@ -153,7 +154,7 @@ func (d *Dispatcher) replaceHooks(own *accountHooks, read targetSet, webhooks []
 	for _, h := range own.list {
 		switch {
 		case found[h.ID]:
-		case !read.covers(targetOf(&h.Webhook)):
+		case !read.covers(selectionOf(&h.Webhook)):
 			list = append(list, h)
 		default:
 			delete(d.hooks.byID, h.ID)
@@ -165,13 +166,13 @@ func (d *Dispatcher) replaceHooks(own *accountHooks, read targetSet, webhooks []
 	return changed
 }
 
-// updateBacklogs ends the pauses of the changed webhooks, and points their backlogs at the current versions. The caller must hold mu.
-func (d *Dispatcher) updateBacklogs(changed map[string]bool) {
+// updateLanes ends the pauses of the changed webhooks, and points their lanes at the current versions. The caller must hold mu.
+func (d *Dispatcher) updateLanes(changed map[string]bool) {
 	for q := range d.queues {
-		for _, b := range q.backlogs {
-			if changed[b.webhook] {
-				b.pauseEnd, b.holdUntil = time.Time{}, time.Time{}
-				q.updateBacklog(b, d.hooks.byID[b.webhook])
+		maps.DeleteFunc(q.attempts, func(webhook string, _ recentAttempts) bool { return d.hooks.byID[webhook] == nil })
+		for _, l := range q.lanes {
+			if changed[l.webhook] {
+				l.update(d.hooks.byID[l.webhook])
 			}
 		}
 	}
@@ -180,25 +181,25 @@ func (d *Dispatcher) updateBacklogs(changed map[string]bool) {
 	}
 }
 
-// updateBacklog points a backlog at the current version of its webhook. h is nil if the webhook was deleted.
-func (q *AccountQueue) updateBacklog(b *backlog, h *hook) {
-	if h == nil || !h.active() {
-		b.hook = nil
-		if !b.isInUse() {
-			b.dropQueue()
-			b.endpoint.remove(b)
-			delete(q.backlogs, b.laneKey)
-		}
-		return
+// update ends a lane's pauses, and points it at the current version of its webhook. h is nil if the webhook was deleted.
+func (l *lane) update(h *hook) {
+	l.pauseEnd = time.Time{}
+	if deliveries, ok := l.content.(*deliveryLane); ok {
+		deliveries.holdEnd = time.Time{}
 	}
-	b.hook = h
+
+	l.hook = h
+	if h == nil || !h.active() {
+		l.hook = nil
+		l.closeIfIdle()
+	}
 }
 
-// resetEndpoints makes the backlogs of a changed webhook due, and lets the endpoints of a removed one end. The caller must hold mu.
+// resetEndpoints makes the lanes of a changed webhook due, and lets the endpoints of a removed one end. The caller must hold mu.
 func (d *Dispatcher) resetEndpoints(webhook string) {
 	d.resume(webhook, false)
-	for ln := range transient + 1 {
-		if e := d.endpoints[laneKey{webhook, ln}]; e != nil {
+	for _, kind := range laneKinds {
+		if e := d.endpoints[laneKey{webhook, kind}]; e != nil {
 			e.down = e.down && d.hooks.byID[webhook] != nil
 			e.reset()
 		}

@@ -9,9 +9,9 @@ import (
 
 type metrics struct {
 	delivered        prometheus.Counter
-	deferredFailures prometheus.Counter // failed calls in the deferred lane
-	orderedFailures  prometheus.Counter // failed calls in the ordered lane
-	transientDrops   prometheus.Counter // transient events that were dropped
+	deliveryFailures prometheus.Counter // failed calls in the deliveryLane
+	logFailures      prometheus.Counter // failed calls in the logLane
+	liveFailures     prometheus.Counter // transient events that were dropped
 	dead             prometheus.Counter
 }
 
@@ -25,9 +25,9 @@ func newMetrics(r prometheus.Registerer, d *Dispatcher) *metrics {
 			Name: "session_manager_webhook_delivered_total", Help: "Events delivered to webhooks."}),
 		dead: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "session_manager_webhook_dead_total", Help: "Webhook events that became dead letters."}),
-		deferredFailures: failures.WithLabelValues("event"),
-		orderedFailures:  failures.WithLabelValues("endpoint"),
-		transientDrops:   failures.WithLabelValues("passing"),
+		deliveryFailures: failures.WithLabelValues("event"),
+		logFailures:      failures.WithLabelValues("endpoint"),
+		liveFailures:     failures.WithLabelValues("passing"),
 	}
 	r.MustRegister(failures, m.delivered, m.dead,
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{

@@ -48,10 +48,11 @@ func (h *hook) holder() fair.Holder { return fair.Holder{Account: h.Cliente} }
 // holder returns whose share the account's queued events count against, whichever webhook they wait for.
 func (q *AccountQueue) holder() fair.Holder { return fair.Holder{Account: int64(q.hold.Cliente())} }
 
-// urlLane identifies a lane of all webhooks that have the same URL.
-type urlLane struct {
-	url  string
-	lane lane
+// urlKey identifies the workers of one kind for all webhooks that have the same URL.
+type urlKey struct {
+	url      string
+	kind     laneKind
+	forChats bool // they send one delivery of a chat, instead of running a lane
 }
 
 // urlPool limits the concurrent calls to a URL, so that a URL that hangs for the webhooks of many accounts leaves capacity for the
@@ -62,11 +63,11 @@ type urlPool struct {
 }
 
 // joinURLPool returns the pool of a URL, and creates it if needed. The caller must hold mu, and call leaveURLPool later.
-func (d *Dispatcher) joinURLPool(k urlLane) *fair.Pool {
+func (d *Dispatcher) joinURLPool(k urlKey) *fair.Pool {
 	p := d.urlPools[k]
 	if p == nil {
 		size := d.maxCalls
-		if k.lane == deferred {
+		if k.kind == deliveryKind {
 			size = max(size/8, 1)
 		}
 		p = &urlPool{Pool: fair.NewPool(int64(size))}
@@ -77,20 +78,38 @@ func (d *Dispatcher) joinURLPool(k urlLane) *fair.Pool {
 }
 
 // leaveURLPool removes the pool of a URL after its last worker. The caller must hold mu.
-func (d *Dispatcher) leaveURLPool(k urlLane) {
+func (d *Dispatcher) leaveURLPool(k urlKey) {
 	p := d.urlPools[k]
 	if p.workers--; p.workers == 0 {
 		delete(d.urlPools, k)
 	}
 }
 
-// withStoreSlot runs a call of the store once a slot is free.
-func (w *worker) withStoreSlot(call func() error) error {
-	if err := w.pools.storeCalls.Acquire(w.ctx, w.holder, 1); err != nil {
-		return err
+// acquireCall waits for a slot for a URL and one of the node. ok is false if the worker is aborted meanwhile.
+func (w *worker) acquireCall(url *fair.Pool) (release func(), ok bool) {
+	if url.Acquire(w.ctx, w.holder, 1) != nil {
+		return nil, false
 	}
-	defer w.pools.storeCalls.Release(w.holder, 1)
-	return call()
+	if w.pools.calls.Acquire(w.ctx, w.holder, 1) != nil {
+		url.Release(w.holder, 1)
+		return nil, false
+	}
+
+	return func() {
+		w.pools.calls.Release(w.holder, 1)
+		url.Release(w.holder, 1)
+	}, true
+}
+
+// callStore runs a call of the store once a slot is free, without Dispatcher.mu.
+func (w *worker) callStore(call func() error) (err error) {
+	w.unlocked(func() {
+		if err = w.pools.storeCalls.Acquire(w.ctx, w.holder, 1); err == nil {
+			defer w.pools.storeCalls.Release(w.holder, 1)
+			err = call()
+		}
+	})
+	return err
 }
 
 // acquireTestSlot reserves a slot for a test event or a challenge. The slot also counts against the API key that ctx carries. If

@@ -94,7 +94,7 @@ func TestProbeSearchesLogOnce(t *testing.T) {
 		n.addWebhook(51, hubURL, func(w *account.Webhook) { w.Events = []string{"message"} })
 		c.setHandler(rejectEvent(1, 503))
 		o.store("message", 0)
-		for range 100 * maxQueue {
+		for range 100 * maxBatch {
 			o.store("message.ack", 0)
 		}
 		time.Sleep(time.Minute)

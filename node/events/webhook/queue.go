@@ -12,7 +12,7 @@ import (
 // AccountQueue delivers the events of one account that this node owns. The store reports each event through Publish and
 // Advance.
 //
-// Invariant: an active webhook without a backlog has received every event up to last, unless its cursor still has to be
+// Invariant: an active webhook without a logLane has received every event up to last, unless its cursor still has to be
 // read.
 type AccountQueue struct {
 	dispatcher *Dispatcher
@@ -24,11 +24,12 @@ type AccountQueue struct {
 	last        int64           // highest sequence known to be in the log
 	readVersion int             // Dispatcher.version up to which cursors have been read
 	early       []account.Event // transient events that arrived before the webhooks and their cursors were read
-	backlogs    map[laneKey]*backlog
-	skips       int                        // unwanted events since the cursors of idle webhooks were last stored
-	cursors     map[string]int64           // to be stored, by webhook ID
-	deadLetters map[deliveryKey]deadLetter // to be stored
-	producer    Producer                   // nil if the account has no session
+	lanes       map[laneKey]*lane
+	skips       int                               // unwanted events since the cursors of idle webhooks were last stored
+	cursors     map[string]int64                  // to be stored, by webhook ID
+	deliveries  map[deliveryKey]*account.Delivery // to be stored
+	attempts    map[string]recentAttempts         // by webhook ID
+	producer    Producer                          // nil if the account has no session
 	closing     bool
 	onDone      []func()
 	done        bool
@@ -86,8 +87,8 @@ func (q *AccountQueue) advance(last int64, e *account.Event) {
 func (q *AccountQueue) offer(before int64, e *account.Event) {
 	skipped := false
 	for _, h := range q.dispatcher.hooks.forAccount(q.hold.Cliente()) {
-		b := q.backlogs[laneKey{h.ID, ordered}]
-		if b == nil {
+		l := q.logLane(h.ID)
+		if l == nil {
 			if !h.active() || h.activeVersion > q.readVersion {
 				continue
 			}
@@ -95,14 +96,14 @@ func (q *AccountQueue) offer(before int64, e *account.Event) {
 				skipped = true
 				continue
 			}
-			b = q.backlogFor(h, ordered, before)
+			l = q.openLogLane(h, before)
 		}
 		if e != nil {
-			b.enqueue(*e, before)
+			l.enqueue(*e, before)
 		}
-		if b.schedule(); b.needsProbe && (e == nil || h.Reads(e.Name)) {
-			b.needsProbe = false
-			b.expedite(time.Now())
+		if l.schedule(); l.head.needsProbe && (e == nil || h.Reads(e.Name)) {
+			l.head.needsProbe = false
+			l.expedite(time.Now())
 		}
 	}
 	if skipped {
@@ -131,17 +132,13 @@ func (q *AccountQueue) publishTransient(e account.Event) {
 		}
 	}
 	for _, h := range named {
-		b := q.backlogFor(h, transient, 0)
-		if len(b.transient) < maxTransient {
-			b.transient = append(b.transient, e)
-		}
-		b.schedule()
+		q.addLive(h, e)
 	}
 }
 
 // keepEarly keeps a transient event for publishEarly, if there is room.
 func (q *AccountQueue) keepEarly(e account.Event) {
-	if len(q.early) < maxTransient {
+	if len(q.early) < maxLive {
 		q.early = append(q.early, e)
 	}
 }
@@ -155,20 +152,4 @@ func (q *AccountQueue) publishEarly() {
 	for _, e := range early {
 		q.publishTransient(e)
 	}
-}
-
-// backlogFor returns the backlog of a lane. It creates one if needed, for a webhook that has received every event up to
-// after.
-func (q *AccountQueue) backlogFor(h *hook, ln lane, after int64) *backlog {
-	k := laneKey{h.ID, ln}
-	b := q.backlogs[k]
-	if b == nil {
-		b = &backlog{laneKey: k, owner: q, hook: h, endpoint: q.dispatcher.endpointFor(k), after: after, read: after, index: -1,
-			opened: time.Now()}
-		if q.backlogs == nil {
-			q.backlogs = make(map[laneKey]*backlog)
-		}
-		q.backlogs[k] = b
-	}
-	return b
 }

@@ -62,7 +62,7 @@ func TestFailureDuringRecoveryKeepsOldestFirst(t *testing.T) {
 // After a short outage, more events are deferred than fit in memory. Those in memory wait for a second after the last failure.
 func TestDeferredEventsFromTheStoreDoNotOvertakeOlderOnes(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
-		const events = maxDeferred + 10
+		const events = maxLoaded + 10
 		n := c.start(Timing{})
 		defer n.stop()
 		o := n.own(51)

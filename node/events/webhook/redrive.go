@@ -21,7 +21,7 @@ const (
 	redriveNotifyBatches = 20
 )
 
-// redrive marks the dead letters of a webhook for redelivery, in batches. It may continue after its caller has
+// redrive queues the dead letters of a webhook again, in batches. It may continue after its caller has
 // returned.
 type redrive struct {
 	*Service
@@ -30,17 +30,17 @@ type redrive struct {
 	done    chan struct{}
 
 	// The fields below are used only by run. Dead letters are identified by their Number.
-	after, upTo int64 // the last one marked so far, and the last one to mark; 0: unknown
+	after, upTo int64 // the last one queued so far, and the last one to queue; 0: unknown
 	unnotified  int   // batches since the last notification of the owners
 
 	mu  sync.Mutex // guards the fields below
-	n   int        // dead letters marked so far
+	n   int        // dead letters queued so far
 	err error      // error of the last batch
 }
 
 // Redrive schedules the dead letters of a webhook for redelivery by the owners of their accounts. It returns how many
-// were marked within redriveWait. If there are more, this node continues in the background. If the node dies, the next
-// call marks the rest.
+// were queued within redriveWait. If there are more, this node continues in the background. If the node dies, the next
+// call queues the rest.
 func (s *Service) Redrive(ctx context.Context, c ownership.Cliente, id string) (int, error) {
 	if w, err := s.find(ctx, c, id); err != nil {
 		return 0, err
@@ -71,12 +71,12 @@ func (s *Service) Redrive(ctx context.Context, c ownership.Cliente, id string) (
 	}
 }
 
-// run marks all dead letters that the webhook has at the start, and notifies the owners. If the first batch fails, it
+// run queues all dead letters that the webhook has at the start, and notifies the owners. If the first batch fails, it
 // gives up, and the caller gets the error.
 func (r *redrive) run(ctx context.Context) {
 	defer close(r.done)
 	for failures := 0; failures < maxRedriveFailures; {
-		complete, err := r.markBatch(ctx)
+		complete, err := r.queueBatch(ctx)
 		r.mu.Lock()
 		r.err = err
 		noProgress := r.n == 0
@@ -96,9 +96,9 @@ func (r *redrive) run(ctx context.Context) {
 	}
 }
 
-// markBatch marks the next batch, and reports whether the redrive is complete.
-func (r *redrive) markBatch(ctx context.Context) (complete bool, err error) {
-	if r.upTo == 0 { // exclude later dead letters, which may arrive faster than they are marked
+// queueBatch queues the next batch, and reports whether the redrive is complete.
+func (r *redrive) queueBatch(ctx context.Context) (complete bool, err error) {
+	if r.upTo == 0 { // exclude later dead letters, which may arrive faster than they are queued
 		if r.upTo, err = r.DeadLetterStore.LastDeadLetter(ctx, r.webhook); err != nil || r.upTo == 0 {
 			return err == nil, err
 		}
@@ -123,7 +123,7 @@ func (r *redrive) markBatch(ctx context.Context) (complete bool, err error) {
 	return n == 0, nil
 }
 
-// notifyOwners makes the owners of the webhook's accounts read the marked dead letters.
+// notifyOwners makes the owners of the webhook's accounts read the queued dead letters.
 func (r *redrive) notifyOwners(ctx context.Context) error {
 	_, err := r.Registry.Change(ctx, r.webhook, func(w *account.Webhook) error {
 		w.RedrivenAt = time.Now().UTC().Truncate(time.Microsecond)

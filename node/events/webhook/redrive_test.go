@@ -87,15 +87,15 @@ func TestLoadManyDeadLetters(t *testing.T) {
 		w := n.addWebhook(51, hubURL, nil)
 		n.Dispatcher.mu.Lock()
 		defer n.Dispatcher.mu.Unlock()
-		l := o.backlogFor(n.hooks.byID[w.ID], deferred, 0)
+		l := o.openDeliveryLane(n.hooks.byID[w.ID])
 		l.busy = true // no worker starts
 		for i := range 100_000 {
-			l.load(account.DeadLetter{Webhook: w.ID, Cliente: 51, Sequence: int64(i + 1)}, l.hook)
+			l.load(account.Delivery{Webhook: w.ID, Cliente: 51, Events: []int64{int64(i + 1)}}, l.hook, time.Now())
 		}
-		if first := l.deferred[0]; first.Sequence != 1 {
+		if first := l.ready[0]; first.Sequence() != 1 {
 			t.Errorf("first deferred event = %+v, want sequence 1", first)
 		}
-		l.hook, l.deferred = nil, nil
+		l.hook, l.ready = nil, nil
 	})
 }
 
@@ -121,7 +121,7 @@ func TestRedriveSurvivesStoreFailures(t *testing.T) {
 		defer n.stop()
 		const all = 50 * redriveBatch
 		for i := range int64(all) {
-			c.letters = append(c.letters, account.DeadLetter{Number: i + 1, Webhook: w.ID, Cliente: 99, Sequence: i + 1})
+			c.letters = append(c.letters, account.Delivery{Number: i + 1, Webhook: w.ID, Cliente: 99, Events: []int64{i + 1}, State: "dead"})
 		}
 		n.service.DeadLetterStore = &flakyStore{fakeStore: c.fakeStore}
 		got, err := n.service.Redrive(t.Context(), 51, w.ID)
@@ -131,7 +131,7 @@ func TestRedriveSurvivesStoreFailures(t *testing.T) {
 		time.Sleep(5 * time.Minute)
 		synctest.Wait()
 		for _, l := range c.letters {
-			if !l.Marked {
+			if !l.State.IsPending() {
 				t.Fatalf("dead letter %d wasn't marked", l.Number)
 			}
 		}
@@ -189,7 +189,7 @@ func TestRedriveWaitsForNoOtherWebhook(t *testing.T) {
 		o := n.own(51)
 		down, up := n.addWebhook(51, hubURL+"/down", nil), n.addWebhook(51, hubURL, nil)
 		c.setHandler(always(503))
-		const each = 3 * maxDeferred
+		const each = 3 * maxLoaded
 		for range each {
 			o.store("message", 0)
 		}
@@ -226,7 +226,7 @@ func (f *floodedStore) Redrive(ctx context.Context, webhook string, cliente, aft
 	f.mu.Lock()
 	for range 2 * redriveBatch * (1 - f.calls/1000) { // bounded, so that a failing test ends
 		f.number++
-		f.letters = append(f.letters, account.DeadLetter{Number: f.number, Webhook: webhook, Cliente: 99, Sequence: f.number})
+		f.letters = append(f.letters, account.Delivery{Number: f.number, Webhook: webhook, Cliente: 99, Events: []int64{f.number}, State: "dead"})
 	}
 	f.mu.Unlock()
 	time.Sleep(100 * time.Millisecond)
@@ -240,7 +240,7 @@ func TestRedriveDuringAFlood(t *testing.T) {
 		defer n.stop()
 		const batches = 5 * redriveNotifyBatches
 		for i := range int64(batches * redriveBatch) {
-			c.letters = append(c.letters, account.DeadLetter{Number: i + 1, Webhook: w.ID, Cliente: 99, Sequence: i + 1})
+			c.letters = append(c.letters, account.Delivery{Number: i + 1, Webhook: w.ID, Cliente: 99, Events: []int64{i + 1}, State: "dead"})
 		}
 		c.number = batches * redriveBatch
 		store := &floodedStore{fakeStore: c.fakeStore}

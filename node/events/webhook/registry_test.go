@@ -23,10 +23,10 @@ type fakeFollower struct {
 	*Registry
 	accounts []ownership.Cliente
 
-	mu      sync.Mutex // guards the fields below
-	known   map[string]bool
-	reads   int
-	targets map[string]bool // what was read, in the form of a notification
+	mu         sync.Mutex // guards the fields below
+	known      map[string]bool
+	reads      int
+	selections map[string]bool // what was read, in the form of a notification
 }
 
 // notifyingStore is a fake of both the store and etcd.
@@ -38,29 +38,29 @@ type notifyingStore interface {
 
 func startFollower(t *testing.T, store notifyingStore, accounts ...ownership.Cliente) *fakeFollower {
 	f := &fakeFollower{Registry: NewRegistry(store, store, store.publish, slog.New(slog.DiscardHandler)), accounts: accounts,
-		known: make(map[string]bool), targets: make(map[string]bool)}
+		known: make(map[string]bool), selections: make(map[string]bool)}
 	go f.watch(t.Context(), f)
 	return f
 }
 
-func (f *fakeFollower) followed() (all []target) {
+func (f *fakeFollower) followed() (all []selection) {
 	for _, c := range f.accounts {
-		all = append(all, target{cliente: c})
+		all = append(all, selection{cliente: c})
 	}
 	return all
 }
 
 func (f *fakeFollower) follows(c ownership.Cliente) bool { return slices.Contains(f.accounts, c) }
 
-func (f *fakeFollower) setWebhooks(targets []target, webhooks []account.Webhook) {
+func (f *fakeFollower) setWebhooks(selections []selection, webhooks []account.Webhook) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.reads++
 	for _, w := range webhooks {
 		f.known[w.ID] = true
 	}
-	for _, t := range targets {
-		f.targets[fmt.Sprint(t.cliente, "/", t.id)] = true
+	for _, t := range selections {
+		f.selections[fmt.Sprint(t.cliente, "/", t.id)] = true
 	}
 }
 
@@ -68,8 +68,8 @@ func (f *fakeFollower) setWebhooks(targets []target, webhooks []account.Webhook)
 func (f *fakeFollower) takeTargets() string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	defer clear(f.targets)
-	return strings.Join(slices.Sorted(maps.Keys(f.targets)), " ")
+	defer clear(f.selections)
+	return strings.Join(slices.Sorted(maps.Keys(f.selections)), " ")
 }
 
 // A change takes effect without delay, at the node that made it and at others. A flood of changes costs few reads.

@@ -9,3 +9,17 @@ func (q *AccountQueue) SaveCursors() {
 		q.saveIdleCursors()
 	}
 }
+
+// maxSkips is how many unwanted events may pass before the cursors of idle webhooks are stored, so that the next owner has less of
+// the log to read.
+const maxSkips = 64
+
+// saveIdleCursors schedules a write of the cursors of all webhooks that have no lane.
+func (q *AccountQueue) saveIdleCursors() {
+	q.skips = 0
+	for _, h := range q.dispatcher.hooks.forAccount(q.hold.Cliente()) {
+		if h.active() && h.activeVersion <= q.readVersion && q.logLane(h.ID) == nil {
+			q.saveCursor(h.ID, q.last)
+		}
+	}
+}

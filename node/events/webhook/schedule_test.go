@@ -63,7 +63,7 @@ func (c *cluster) countDead() (n int) {
 	c.fakeStore.mu.Lock()
 	defer c.fakeStore.mu.Unlock()
 	for _, l := range c.letters {
-		if !l.Marked {
+		if !l.State.IsPending() {
 			n++
 		}
 	}
@@ -193,7 +193,7 @@ func TestLaterEventsWaitForTheThirdAttemptAfterA502(t *testing.T) {
 // fails again.
 func TestLongOutageBehindAProxyLosesNothing(t *testing.T) {
 	testbin.Full(t)
-	for _, events := range []int{1, 20, 3 * maxDeferred} {
+	for _, events := range []int{1, 20, 3 * maxLoaded} {
 		t.Run(fmt.Sprint(events), func(t *testing.T) {
 			withCluster(t, func(t *testing.T, c *cluster) {
 				n := c.start(Timing{})
@@ -346,20 +346,20 @@ func TestWrittenRequestsCountAsAttempts(t *testing.T) {
 	defer server.Close()
 	rt := NewTransport(netguard.New(true), 1)
 	c := New(Config{Transport: rt, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
-	post := func(headers map[string]string) callResult {
+	post := func(headers map[string]string) result {
 		h := &hook{Webhook: account.Webhook{URL: server.URL, Signature: "none", Headers: headers}}
 		return c.post(t.Context(), h, ownership.Cliente(51), &account.Event{ID: "evt_1", Name: "message", Payload: []byte(`{}`)}, 0)
 	}
 	for _, headers := range []map[string]string{nil, {"Idempotency-Key": "a"}} {
-		if res := post(headers); res.outcome() != delivered {
+		if res := post(headers); res.outcome != done {
 			t.Fatalf("%+v", res)
 		}
-		if res := post(headers); res.outcome() != failed || !res.isAttempt() {
+		if res := post(headers); res.outcome != rejected {
 			t.Fatalf("a dropped connection: %+v after %d calls", res, calls.Load())
 		}
 	}
 	server.Close()
-	if res := post(nil); res.outcome() != failed || res.isAttempt() {
+	if res := post(nil); res.outcome != unavailable {
 		t.Errorf("a refused connection: %+v", res)
 	}
 }

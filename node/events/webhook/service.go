@@ -3,7 +3,6 @@ package webhook
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/oklog/ulid/v2"
@@ -151,7 +150,7 @@ func (s *Service) Rotate(ctx context.Context, c ownership.Cliente, id string) (a
 
 // DeadLetters returns the dead letters of a webhook, latest first. before is the Number of the last one on the previous page, or 0
 // to start with the latest.
-func (s *Service) DeadLetters(ctx context.Context, c ownership.Cliente, id string, before int64, limit int) ([]account.DeadLetter, error) {
+func (s *Service) DeadLetters(ctx context.Context, c ownership.Cliente, id string, before int64, limit int) ([]account.Delivery, error) {
 	if _, err := s.find(ctx, c, id); err != nil {
 		return nil, err
 	}
@@ -159,32 +158,24 @@ func (s *Service) DeadLetters(ctx context.Context, c ownership.Cliente, id strin
 }
 
 // Test posts a webhook.test event once, from this node. phone is the account's number, or ""; some receivers use it to
-// select an inbox. Test returns the HTTP status, or 0 without a response, and the reason for a failure.
-func (s *Service) Test(ctx context.Context, c ownership.Cliente, id, phone string) (status int, reason string, err error) {
+// select an inbox.
+func (s *Service) Test(ctx context.Context, c ownership.Cliente, id, phone string) (*account.WebhookAttempt, error) {
 	w, err := s.find(ctx, c, id)
 	if err != nil {
-		return 0, "", err
+		return nil, err
 	}
 	if w.Damaged {
-		return 0, "", account.ErrDamagedWebhook
+		return nil, account.ErrDamagedWebhook
 	}
+
 	h := &hook{Webhook: w}
 	release, err := s.Dispatcher.acquireTestSlot(ctx, h)
 	if err != nil {
-		return 0, "", err
+		return nil, err
 	}
 	defer release()
-	now := time.Now()
-	e := account.Event{ID: "evt_" + ulid.Make().String(), Name: "webhook.test", At: now, Payload: []byte(`{}`)}
-	switch w.Format {
-	case account.FormatChatwoot:
-		res := bridgeResult(s.Dispatcher.bridge.Check(ctx, &w), 0)
-		return res.status, res.reason(), nil
-	case account.FormatHub:
-		e.Name, e.Payload = "message", fmt.Appendf(nil, `{"type":"text","phone":"0","text":"session-manager: webhook.test"}`)
-	case account.FormatCloud:
-		e.Name, e.Payload = "message", cloudTestPayload(e.ID, phone)
-	}
-	res := s.Dispatcher.post(ctx, h, ownership.Cliente(w.Cliente), &e, 0)
-	return res.status, res.reason(), nil
+
+	e := &account.Event{ID: "evt_" + ulid.Make().String(), Name: "webhook.test", At: time.Now(), Payload: []byte(`{}`)}
+	res := h.target().test(ctx, s.Dispatcher, request{hook: h, cliente: ownership.Cliente(w.Cliente), event: e}, phone)
+	return res.describe(e, e.At, 0), nil
 }

@@ -96,7 +96,7 @@ func TestDamagedWebhookCanOnlyBeDeleted(t *testing.T) {
 		w := n.addWebhook(51, hubURL, func(w *account.Webhook) { w.Damaged = true })
 
 		_, changeErr := n.service.Change(t.Context(), 51, w.ID, func(*account.Webhook) {})
-		_, _, testErr := n.service.Test(t.Context(), 51, w.ID, "")
+		_, testErr := n.service.Test(t.Context(), 51, w.ID, "")
 		_, redriveErr := n.service.Redrive(t.Context(), 51, w.ID)
 		for name, err := range map[string]error{"change": changeErr, "test": testErr, "redrive": redriveErr} {
 			if !errors.Is(err, account.ErrDamagedWebhook) {

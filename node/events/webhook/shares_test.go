@@ -171,7 +171,7 @@ func TestQueuedEventsLeaveMemoryForOtherAccounts(t *testing.T) {
 		defer n.stop()
 		other, text := n.own(neighbor), strings.Repeat("x", 2000)
 		hostile := n.ownAll(1)[0]
-		for range maxQueue {
+		for range maxBatch {
 			hostile.store("message", text)
 			synctest.Wait()
 		}
@@ -233,14 +233,14 @@ func TestHangingTestEventsLeaveRoomForOtherAccounts(t *testing.T) {
 		var rejected atomic.Int64
 		for range 2 * maxTests {
 			go func() {
-				if _, _, err := n.service.Test(t.Context(), 1, "wh_0", ""); errors.Is(err, account.ErrTooManyTests) {
+				if _, err := n.service.Test(t.Context(), 1, "wh_0", ""); errors.Is(err, account.ErrTooManyTests) {
 					rejected.Add(1)
 				}
 			}()
 		}
 		time.Sleep(2 * testWait)
-		if status, reason, err := n.service.Test(t.Context(), neighbor, "wh_1", ""); status != 200 {
-			t.Errorf("the neighbor's test: got %d, %q, %v", status, reason, err)
+		if attempt, err := n.service.Test(t.Context(), neighbor, "wh_1", ""); err != nil || attempt.Status != 200 {
+			t.Errorf("the neighbor's test: got %+v, %v", attempt, err)
 		}
 		if got := hanging.Load(); got != maxTests*3/4 || got+rejected.Load() != 2*maxTests {
 			t.Errorf("%d tests hang and %d were rejected, want %d and the rest", got, rejected.Load(), maxTests*3/4)

@@ -38,12 +38,12 @@ type Store interface {
 
 // DeadLetterStore gives API callers access to the stored dead letters.
 type DeadLetterStore interface {
-	// DeadLetters returns up to limit dead letters of a webhook that aren't marked, latest first. cliente 0 means all accounts. before is
+	// DeadLetters returns up to limit dead letters of a webhook, latest first. cliente 0 means all accounts. before is
 	// the Number of the last one on the previous page, or 0 to start with the latest.
-	DeadLetters(ctx context.Context, webhook string, cliente, before int64, limit int) ([]account.DeadLetter, error)
+	DeadLetters(ctx context.Context, webhook string, cliente, before int64, limit int) ([]account.Delivery, error)
 	// LastDeadLetter returns the highest Number of a webhook's dead letters, or 0 if it has none.
 	LastDeadLetter(ctx context.Context, webhook string) (int64, error)
-	// Redrive marks a batch of a webhook's dead letters for redelivery: the first ones with a Number in (after, upTo].
+	// Redrive queues a batch of a webhook's dead letters again: the first ones with a Number in (after, upTo].
 	// cliente 0 means all accounts. It returns their count and the Number of the last one. If n is 0, there are no
 	// more.
 	Redrive(ctx context.Context, webhook string, cliente, after, upTo int64) (n int, last int64, err error)
@@ -56,13 +56,13 @@ type DeliveryStore interface {
 	// Cursors returns the delivery positions of all webhooks for the given accounts. Events stored by an earlier release count as
 	// delivered.
 	Cursors(ctx context.Context, accounts []ownership.Cliente) (map[ownership.Cliente][]account.Cursor, error)
-	// Save advances or creates cursors, stores dead letters with their marks, and deletes those that have been delivered, all in one
-	// commit. It never moves a cursor back, replaces a dead letter with the same webhook and event, and ignores deleted webhooks.
-	Save(ctx context.Context, cursors map[*ownership.Hold][]account.Cursor, dead, delivered map[*ownership.Hold][]account.DeadLetter) error
-	// Marked returns the webhooks with events of the accounts to be redelivered: deferred ones, and dead letters that Redrive has marked.
-	Marked(ctx context.Context, accounts []ownership.Cliente) (map[ownership.Cliente][]string, error)
-	// NextMarked returns up to limit of these events for one webhook and account, in order, after a sequence.
-	NextMarked(ctx context.Context, c ownership.Cliente, webhook string, after int64, limit int) ([]account.DeadLetter, error)
+	// Save advances or creates cursors, stores deliveries and deletes those that are done, all in one commit. It never moves a cursor back,
+	// replaces a delivery with the same webhook and first event, and ignores deleted webhooks.
+	Save(ctx context.Context, cursors map[*ownership.Hold][]account.Cursor, deliveries map[*ownership.Hold][]account.Delivery) error
+	// WithPending returns the webhooks that have pending deliveries of each account.
+	WithPending(ctx context.Context, accounts []ownership.Cliente) (map[ownership.Cliente][]string, error)
+	// Pending returns up to limit of these deliveries for one webhook and account, in order, after a sequence.
+	Pending(ctx context.Context, c ownership.Cliente, webhook string, after int64, limit int) ([]account.Delivery, error)
 }
 
 // BotPauses reads where the bots of an account are paused.

@@ -20,7 +20,7 @@ type fakeStore struct {
 	logs       map[ownership.Cliente][]account.Event
 	webhooks   map[string]account.Webhook
 	cursors    map[ownership.Cliente]map[string]int64
-	letters    []account.DeadLetter
+	letters    []account.Delivery
 	number     int64                // Number of the last dead letter
 	maxBatch   int                  // largest number of dead letters in one statement
 	appendOnly bool                 // skip the search for a dead letter to replace, which is slow with many
@@ -172,14 +172,14 @@ func (s *fakeStore) Cursors(_ context.Context, accounts []ownership.Cliente) (ma
 }
 
 func (s *fakeStore) Save(
-	_ context.Context, cursors map[*ownership.Hold][]account.Cursor, dead, delivered map[*ownership.Hold][]account.DeadLetter,
+	_ context.Context, cursors map[*ownership.Hold][]account.Cursor, deliveries map[*ownership.Hold][]account.Delivery,
 ) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(cursors) > 0 {
 		s.writes++
 	}
-	if s.diskFull && len(dead) > 0 {
+	if s.diskFull && len(deliveries) > 0 {
 		return errors.New("no space")
 	}
 	if s.err != nil {
@@ -187,8 +187,12 @@ func (s *fakeStore) Save(
 	}
 
 	before := s.number
-	for _, batch := range dead {
+	for _, batch := range deliveries {
 		for _, l := range batch {
+			if l.State == account.DeliveryDone {
+				s.drop(l)
+				continue
+			}
 			if !s.appendOnly {
 				s.drop(l)
 			}
@@ -199,11 +203,6 @@ func (s *fakeStore) Save(
 	}
 	s.maxBatch = max(s.maxBatch, int(s.number-before))
 
-	for _, batch := range delivered {
-		for _, l := range batch {
-			s.drop(l)
-		}
-	}
 	for hold, moved := range cursors {
 		for _, m := range moved {
 			if s.fences[hold.Cliente()] == hold.Token() {
@@ -220,44 +219,44 @@ func (s *fakeStore) PauseEnds(_ context.Context, _ ownership.Cliente, chats []ad
 	return []time.Time{s.botPauses[chats[0][0]]}, s.err
 }
 
-func (s *fakeStore) drop(l account.DeadLetter) {
-	s.letters = slices.DeleteFunc(s.letters, func(o account.DeadLetter) bool {
-		return o.Webhook == l.Webhook && o.Cliente == l.Cliente && o.Sequence == l.Sequence
+func (s *fakeStore) drop(l account.Delivery) {
+	s.letters = slices.DeleteFunc(s.letters, func(o account.Delivery) bool {
+		return o.Webhook == l.Webhook && o.Cliente == l.Cliente && o.Sequence() == l.Sequence()
 	})
 }
 
-func (s *fakeStore) Marked(_ context.Context, accounts []ownership.Cliente) (map[ownership.Cliente][]string, error) {
+func (s *fakeStore) WithPending(_ context.Context, accounts []ownership.Cliente) (map[ownership.Cliente][]string, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	found := make(map[ownership.Cliente][]string)
 	for _, l := range s.letters {
-		if c := ownership.Cliente(l.Cliente); l.Marked && slices.Contains(accounts, c) && !slices.Contains(found[c], l.Webhook) {
+		if c := ownership.Cliente(l.Cliente); l.State.IsPending() && slices.Contains(accounts, c) && !slices.Contains(found[c], l.Webhook) {
 			found[c] = append(found[c], l.Webhook)
 		}
 	}
 	return found, s.err
 }
 
-func (s *fakeStore) NextMarked(
+func (s *fakeStore) Pending(
 	_ context.Context, c ownership.Cliente, webhook string, after int64, limit int,
-) (found []account.DeadLetter, err error) {
+) (found []account.Delivery, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, l := range s.letters {
-		if l.Marked && l.Cliente == int64(c) && l.Webhook == webhook && l.Sequence > after {
+		if l.State.IsPending() && l.Cliente == int64(c) && l.Webhook == webhook && l.Sequence() > after {
 			found = append(found, l)
 		}
 	}
-	slices.SortFunc(found, func(x, y account.DeadLetter) int { return int(x.Sequence - y.Sequence) })
+	slices.SortFunc(found, func(x, y account.Delivery) int { return int(x.Sequence() - y.Sequence()) })
 	return found[:min(len(found), limit)], s.err
 }
 
-func (s *fakeStore) DeadLetters(_ context.Context, webhook string, cliente, _ int64, limit int) ([]account.DeadLetter, error) {
+func (s *fakeStore) DeadLetters(_ context.Context, webhook string, cliente, _ int64, limit int) ([]account.Delivery, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var found []account.DeadLetter
+	var found []account.Delivery
 	for _, l := range slices.Backward(s.letters) {
-		if l.Webhook == webhook && !l.Marked && (cliente == 0 || l.Cliente == cliente) && len(found) < limit {
+		if l.Webhook == webhook && !l.State.IsPending() && (cliente == 0 || l.Cliente == cliente) && len(found) < limit {
 			found = append(found, l)
 		}
 	}
@@ -286,7 +285,7 @@ func (s *fakeStore) Redrive(_ context.Context, webhook string, _, after, upTo in
 	}
 	for i := range s.letters {
 		if l := &s.letters[i]; l.Webhook == webhook && l.Number > after && l.Number <= upTo && n < redriveBatch {
-			l.Marked, last = true, l.Number
+			l.State, last = account.DeliveryWaiting, l.Number
 			n++
 		}
 	}

@@ -1,66 +1,110 @@
 package webhook
 
 import (
-	"slices"
+	"context"
+	"errors"
+	"net"
+	"net/http"
 	"strconv"
 	"strings"
-
-	"github.com/oklog/ulid/v2"
+	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/netguard"
 	"session-manager/node/ownership"
 )
 
-// maxNamedTargets is how many targets a notification may name.
-const maxNamedTargets = 200
+// target delivers events in one format.
+type target interface {
+	// wants reports whether the format can represent an event to which the webhook subscribes.
+	wants(h *hook, e *account.Event) bool
+	// deliver makes one call.
+	deliver(ctx context.Context, d *Dispatcher, r request) result
+	// test makes a call that has no effect. r has an event without content, and phone is the account's number or "".
+	test(ctx context.Context, d *Dispatcher, r request, phone string) result
+	// keepsOrder reports whether the receiver shows events as they arrive. No event then overtakes another in its chat while the receiver is
+	// unavailable.
+	keepsOrder() bool
+}
 
-// target names what must be read from the store: one webhook of an account, or all of them if id is empty.
-type target struct {
+// request is what a target sends.
+type request struct {
+	hook    *hook
 	cliente ownership.Cliente
-	id      string
+	event   *account.Event
+	tries   int // earlier calls for the event
 }
 
-func targetOf(w *account.Webhook) target { return target{ownership.Cliente(w.Cliente), w.ID} }
-
-// targetSet is a set of targets.
-type targetSet map[target]struct{}
-
-// covers reports whether the set names a webhook or its whole account.
-func (s targetSet) covers(t target) bool {
-	_, named := s[t]
-	_, whole := s[target{cliente: t.cliente}]
-	return named || whole
+func (h *hook) target() target {
+	switch h.Format {
+	case account.FormatHub:
+		return hubTarget
+	case account.FormatCloud:
+		return cloudTarget
+	case account.FormatChatwoot:
+		return chatwootTarget{}
+	}
+	return eventTarget
 }
 
-// newVersion returns the version that notifies nodes of changes: a unique ID followed by the targets, as in "01MAS2QN 51/wh_1 52/". A
-// version without targets applies to all webhooks.
-func newVersion(targets []target) string {
-	words := []string{ulid.Make().String()}
-	if len(targets) <= maxNamedTargets {
-		for _, t := range targets {
-			words = append(words, t.cliente.String()+"/"+t.id)
-		}
-	}
-	return strings.Join(words, " ")
+// outcome says what a call has done.
+type outcome uint8
+
+const (
+	unavailable outcome = iota // nothing, so the call is safe to repeat
+	rejected                   // the call has failed, but the receiver may have acted on it
+	done
+)
+
+// result is the result of a call.
+type result struct {
+	outcome  outcome
+	status   int // 0: no response
+	err      error
+	response account.ErrorResponse
+
+	retryAfter    time.Duration // the pause that the endpoint asks for; 0: none
+	pausesAccount bool          // that pause applies to all of the account's events, although the call was rejected
+	onlyThisChat  bool          // the receiver is unavailable to this event's chat, but works for others
+
+	attempt *account.WebhookAttempt // set by worker.call
 }
 
-// changedSince returns the targets of the versions after seen. complete is false if any webhook may have changed, because versions
-// were missed or one has no targets.
-func changedSince(versions []string, seen string) (targets []target, complete bool) {
-	last := slices.Index(versions, seen)
-	if last < 0 {
-		return nil, len(versions) == 0
+// isAborted reports whether this node has canceled the call, because it releases the account or shuts down.
+func (res result) isAborted() bool { return errors.Is(res.err, context.Canceled) }
+
+// isGone reports whether the endpoint has been removed permanently.
+func (res result) isGone() bool { return res.err == nil && res.status == http.StatusGone }
+
+// isUnsent reports whether the receiver hasn't even seen the event, unlike one that responds with 503.
+func (res result) isUnsent() bool { return res.outcome == unavailable && res.err != nil }
+
+// reason describes the failure, or returns "" after a success. It omits the URL, which may contain a secret, and details meant for
+// this node's operator. The text is safe to store in the database, even if the peer sent invalid UTF-8 or NUL.
+func (res result) reason() string {
+	var netErr net.Error
+	switch {
+	case errors.As(res.err, &netErr) && netErr.Timeout():
+		return "the request timed out"
+	case res.err != nil:
+		return strings.ReplaceAll(strings.ToValidUTF8(netguard.SafeMessage(res.err), "?"), "\x00", "?")
+	case res.status/100 == 3:
+		return "the endpoint returned " + strconv.Itoa(res.status) + "; redirects are not followed, so update the webhook's url"
+	case res.status/100 != 2:
+		return "the endpoint returned " + strconv.Itoa(res.status)
 	}
-	for _, version := range versions[last+1:] {
-		_, named, _ := strings.Cut(version, " ")
-		for word := range strings.SplitSeq(named, " ") {
-			number, id, _ := strings.Cut(word, "/")
-			c, err := strconv.ParseInt(number, 10, 64)
-			if err != nil {
-				return nil, false
-			}
-			targets = append(targets, target{ownership.Cliente(c), id})
-		}
+	return ""
+}
+
+// describe returns the record of a call that has just ended.
+func (res result) describe(e *account.Event, start time.Time, tries int) *account.WebhookAttempt {
+	return &account.WebhookAttempt{
+		Event: e.Name, EventID: e.ID, Try: tries + 1, At: start, Duration: time.Since(start), Status: res.status, Reason: res.reason(),
+		Response: res.response,
 	}
-	return targets, true
+}
+
+// post sends an event once. tries is the number of earlier calls.
+func (d *Dispatcher) post(ctx context.Context, h *hook, c ownership.Cliente, e *account.Event, tries int) result {
+	return h.target().deliver(ctx, d, request{h, c, e, tries})
 }

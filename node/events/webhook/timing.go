@@ -1,7 +1,6 @@
 package webhook
 
 import (
-	"math/rand/v2"
 	"time"
 )
 
@@ -30,11 +29,6 @@ const (
 	quickTries = 8
 	// maxSharedPause is how long a Retry-After for one account may pause the others.
 	maxSharedPause = time.Minute
-	// maxDeferred is how many deferred events of an account one query reads. More are read only while no more than that
-	// are in memory.
-	maxDeferred = 500
-	// deferredRetry is the shortest pause between two calls of a deferred event.
-	deferredRetry = time.Second
 )
 
 func (t Timing) withDefaults() Timing {
@@ -53,13 +47,29 @@ func (t Timing) withDefaults() Timing {
 }
 
 // retryDelay returns how long to wait after the given number of calls.
-func (t Timing) retryDelay(tries int) time.Duration { return t.backoff(t.Retry, tries-quickTries+1) }
+func (t Timing) retryDelay(tries int, jitter float64) time.Duration {
+	return t.backoff(t.Retry, tries-quickTries+1, jitter)
+}
 
-// backoff returns pause doubled n times, but at most Probe. It subtracts up to 25% random jitter, so that accounts that
+// backoff returns pause doubled n times, but at most Probe. A jitter from 0 to 1 subtracts up to 25%, so that accounts that
 // failed together don't retry together.
-func (t Timing) backoff(pause time.Duration, n int) time.Duration {
+func (t Timing) backoff(pause time.Duration, n int, jitter float64) time.Duration {
 	if pause <<= min(max(n, 0), 20); pause <= 0 || pause > t.Probe { // 20 shifts of a sensible pause can't overflow
 		pause = t.Probe
 	}
-	return pause - time.Duration(rand.Float64()*float64(pause)/4)
+	return pause - time.Duration(jitter*float64(pause)/4)
+}
+
+func earlier(a, b time.Time) time.Time {
+	if a.Before(b) {
+		return a
+	}
+	return b
+}
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
 }

@@ -79,6 +79,12 @@ func (g Guard) Check(u *url.URL) error {
 	return nil
 }
 
+// IsPublic reports whether the address of a connection is one that every guard allows.
+func IsPublic(remote net.Addr) bool {
+	a, err := netip.ParseAddrPort(remote.String())
+	return err == nil && ssrf.New().SafeAddr(target(a.Addr())) == nil
+}
+
 // allowsLoopback reports whether a is a loopback address and the guard allows those.
 func (g Guard) allowsLoopback(a netip.Addr) bool { return g.loopback && a.Unmap().IsLoopback() }
 

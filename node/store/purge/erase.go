@@ -56,7 +56,7 @@ func NewEraser(db *database.Client, directory *contacts.Directory, set *settings
 var eraseAccount = []string{
 	eraseEventsSQL,
 	database.BatchDelete("sends", "cliente = $1", "cliente, key"),
-	database.BatchDelete("dead_letters", "cliente = $1 AND webhook IN (SELECT id FROM webhooks WHERE cliente IN (0, $1))",
+	database.BatchDelete("webhook_deliveries", "cliente = $1 AND webhook IN (SELECT id FROM webhooks WHERE cliente IN (0, $1))",
 		"webhook, cliente, sequence"),
 	database.BatchDelete("files", "cliente = $1", "cliente, id, sender"),
 	database.BatchDelete("questions", "cliente = $1", "cliente, chat"),
@@ -111,7 +111,7 @@ func (e *Eraser) Erase(ctx context.Context, c ownership.Cliente, token ownership
 		if err := seal.DeleteKey(ctx, e.db, c); err != nil {
 			return err
 		}
-		for _, table := range []string{"portings", "outbox", "deliveries", "webhooks", "crashes", "states", "settings", "timers", "clientes"} {
+		for _, table := range []string{"portings", "outbox", "webhook_cursors", "webhooks", "crashes", "states", "settings", "timers", "clientes"} {
 			if _, err := e.db.Exec(ctx, "DELETE FROM "+table+" WHERE cliente = $1", int64(c)); err != nil {
 				return err
 			}

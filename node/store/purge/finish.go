@@ -201,7 +201,7 @@ func (e *Eraser) EraseRemains(ctx context.Context, c ownership.Cliente) (found b
 		if err := markMovingDevicesDeleted(ctx, e.db, c); err != nil {
 			return err
 		}
-		for _, table := range []string{"portings", "deliveries", "webhooks", "settings"} {
+		for _, table := range []string{"portings", "webhook_cursors", "webhooks", "settings"} {
 			n, err := database.RowsAffected(e.db.Exec(ctx, "DELETE FROM "+table+" WHERE cliente = $1", int64(c)))
 			if err != nil {
 				return err

@@ -28,7 +28,7 @@ const (
 		AND ($7::boolean OR event IN ('outbox.failed', 'contact.opted_out', 'contact.opted_in'))
 		AND (payload LIKE $4 OR payload LIKE $5) ORDER BY sequence LIMIT $6`
 	deleteEventsSQL      = "DELETE FROM events WHERE cliente = $1 AND sequence = ANY ($2::bigint[])"
-	deleteDeadLettersSQL = `DELETE FROM dead_letters WHERE cliente = $1 AND sequence = ANY ($2::bigint[])
+	deleteDeadLettersSQL = `DELETE FROM webhook_deliveries WHERE cliente = $1 AND sequence = ANY ($2::bigint[])
 		AND webhook IN (SELECT id FROM webhooks WHERE cliente IN (0, $1))`
 	changeEventSQL = "UPDATE events SET payload = $3, message = $4 WHERE cliente = $1 AND sequence = $2"
 )

@@ -86,8 +86,8 @@ var Tables = []Table{
 
 	// Webhooks.
 	{Name: "webhooks", Account: "cliente", Person: None, Number: None, Content: None, Secret: []string{"config"}},
-	{Name: "deliveries", Account: "cliente", Person: None, Number: None, Content: None},
-	{Name: "dead_letters", Account: "cliente", Person: Deleted, Number: None, Content: None},
+	{Name: "webhook_cursors", Account: "cliente", Person: None, Number: None, Content: None},
+	{Name: "webhook_deliveries", Account: "cliente", Person: Deleted, Number: None, Content: None},
 	{Name: "chatwoot_contacts", Account: "cliente", Person: Deleted, Number: conversations, Content: None},
 	{Name: "chatwoot_messages", Account: "cliente", Person: Deleted, Number: conversations, Content: None},
 

@@ -15,7 +15,7 @@ import (
 // needed describes the events and files that an account's webhooks and outbox still need.
 type needed struct {
 	delivered  int64           // every webhook has passed this sequence number
-	sequences  map[int64]bool  // events that have a dead letter, or whose file an outbox item sends
+	sequences  map[int64]bool  // events that have a delivery, or whose file an outbox item sends
 	messages   map[string]bool // IDs of the messages and uploads that outbox items refer to
 	firstEvent int64           // the lowest sequence number that keepEvent has kept
 }

@@ -13,7 +13,7 @@ import (
 var (
 	//go:embed statements/account_summary.sql
 	summarySQL string
-	//go:embed statements/webhooks_with_dead_letters.sql
+	//go:embed statements/webhooks_with_deliveries.sql
 	webhooksSQL string
 )
 
@@ -30,7 +30,7 @@ const (
 	plaintextsSQL = `SELECT ciphertext_hash, octet_length(plaintext) FROM whatsmeow_event_buffer
 		WHERE our_jid = $1::text AND ciphertext_hash > $2::bytea ORDER BY ciphertext_hash LIMIT $3::bigint`
 	// $4 is the webhook.
-	deadLettersSQL = `SELECT sequence, octet_length(reason) FROM dead_letters
+	deliveriesSQL = `SELECT sequence, octet_length(reason), events FROM webhook_deliveries
 		WHERE cliente = $1::bigint AND webhook = $4::text AND sequence > $2::bigint ORDER BY sequence LIMIT $3::bigint`
 	failedItemsSQL = `SELECT id, CASE WHEN finished_at > 0 THEN octet_length(message) END FROM outbox_items
 		WHERE cliente = $1::bigint AND id > $2::text ORDER BY id LIMIT $3::bigint`
@@ -67,9 +67,9 @@ type measurement struct {
 
 // measure fills in the measurement. It fails with errNoAccount if the account doesn't exist.
 func (m *measurement) measure(ctx context.Context) error {
-	// The cursors are read before the dead letters, because they are written after them.
+	// The cursors are read before the deliveries, because they are written after them.
 	for _, part := range []func(context.Context) error{
-		m.readSummary, m.measureDeadLetters, m.measureItems, m.measureFailedItems, m.measureEvents, m.measureFiles, m.measureDevice,
+		m.readSummary, m.measureDeliveries, m.measureItems, m.measureFailedItems, m.measureEvents, m.measureFiles, m.measureDevice,
 	} {
 		if err := part(ctx); err != nil {
 			return err
@@ -97,7 +97,7 @@ func (m *measurement) readSummary(ctx context.Context) error {
 	return err
 }
 
-func (m *measurement) measureDeadLetters(ctx context.Context) error {
+func (m *measurement) measureDeliveries(ctx context.Context) error {
 	var webhooks []string
 	err := m.tracker.inTurn(ctx, func(ctx context.Context) error {
 		rows, err := m.tracker.db.Query(ctx, webhooksSQL, m.cliente)
@@ -105,11 +105,14 @@ func (m *measurement) measureDeadLetters(ctx context.Context) error {
 		return err
 	})
 	for i := 0; err == nil && i < len(webhooks); i++ {
-		letters := &table[int64]{statement: deadLettersSQL, owner: m.cliente, args: []any{webhooks[i]}}
-		err = letters.each(ctx, m, func(sequence, size int64) {
+		var events []int64
+		rows := &table[int64]{statement: deliveriesSQL, owner: m.cliente, args: []any{webhooks[i]}, columns: []any{dbutil.JSON{Data: &events}}}
+		err = rows.each(ctx, m, func(_, size int64) {
 			m.add(size, true)
 			if m.tracker.limit > 0 {
-				m.needed.sequences[sequence] = true
+				for _, sequence := range events {
+					m.needed.sequences[sequence] = true
+				}
 			}
 		})
 	}

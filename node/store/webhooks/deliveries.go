@@ -3,8 +3,10 @@ package webhooks
 import (
 	"context"
 	_ "embed"
+	"encoding/json"
 	"iter"
 	"maps"
+	"time"
 
 	"go.mau.fi/util/dbutil"
 
@@ -20,7 +22,25 @@ import (
 //go:embed statements/put_cursors.sql
 var putCursorsSQL string
 
-// Deliveries stores the cursors and dead letters of webhooks.
+//go:embed statements/put_deliveries.sql
+var putDeliveriesSQL string
+
+//go:embed statements/delete_deliveries.sql
+var deleteDeliveriesSQL string
+
+const deliveryColumns = `SELECT number, webhook, cliente, events, event, event_id, chat, state, tries, attempts, first_attempt, status, reason
+	FROM webhook_deliveries `
+
+func scanDelivery(row dbutil.Scannable) (d account.Delivery, err error) {
+	var first int64
+	err = row.Scan(&d.Number, &d.Webhook, &d.Cliente, dbutil.JSON{Data: &d.Events}, &d.Event, &d.EventID, &d.Chat, &d.State, &d.Tries,
+		&d.Attempts, &first, &d.Status, &d.Reason)
+	d.At = time.Unix(0, d.Number).UTC()
+	d.FirstAttempt = database.FromMicros(first)
+	return d, err
+}
+
+// Deliveries stores the cursors and deliveries of webhooks.
 type Deliveries struct{ db *database.Client }
 
 // NewDeliveries returns the deliveries in db.
@@ -32,7 +52,7 @@ func (d *Deliveries) Cursors(ctx context.Context, clientes []ownership.Cliente) 
 		cliente ownership.Cliente
 		cursor  account.Cursor
 	}
-	rows, err := d.db.Query(ctx, "SELECT cliente, webhook, sequence FROM deliveries WHERE cliente = ANY ($1::bigint[])",
+	rows, err := d.db.Query(ctx, "SELECT cliente, webhook, sequence FROM webhook_cursors WHERE cliente = ANY ($1::bigint[])",
 		database.ClienteList(clientes))
 	list, err := dbutil.ConvertRowFn[entry](func(row dbutil.Scannable) (e entry, err error) {
 		return e, row.Scan(&e.cliente, &e.cursor.Webhook, &e.cursor.Sequence)
@@ -44,13 +64,12 @@ func (d *Deliveries) Cursors(ctx context.Context, clientes []ownership.Cliente) 
 	return found, d.db.WrapError(err)
 }
 
-// Save advances cursors, stores dead letters and deletes those that have been delivered, all in one commit. A cursor never moves back.
-// An existing dead letter is replaced, including its mark.
+// Save advances cursors, stores or replaces deliveries and deletes those that are done, all in one commit. A cursor never moves back.
 func (d *Deliveries) Save(
-	ctx context.Context, cursors map[*ownership.Hold][]account.Cursor, dead, delivered map[*ownership.Hold][]account.DeadLetter,
+	ctx context.Context, cursors map[*ownership.Hold][]account.Cursor, deliveries map[*ownership.Hold][]account.Delivery,
 ) error {
 	holds := make(map[*ownership.Hold]bool)
-	for _, keys := range []iter.Seq[*ownership.Hold]{maps.Keys(cursors), maps.Keys(dead), maps.Keys(delivered)} {
+	for _, keys := range []iter.Seq[*ownership.Hold]{maps.Keys(cursors), maps.Keys(deliveries)} {
 		for hold := range keys {
 			holds[hold] = true
 		}
@@ -60,14 +79,11 @@ func (d *Deliveries) Save(
 
 	ctx, cancel := context.WithTimeout(ctx, d.db.Timeout)
 	defer cancel()
-	if len(dead)+len(delivered) == 0 { // the usual case needs no transaction
+	if len(deliveries) == 0 { // the usual case needs no transaction
 		return d.db.WrapError(d.advanceCursors(ctx, owners, cursors))
 	}
 	return d.db.WrapError(d.db.DoTxn(ctx, nil, func(ctx context.Context) error {
-		if err := d.putDeadLetters(ctx, owners, dead); err != nil {
-			return err
-		}
-		if err := d.deleteDeadLetters(ctx, owners, delivered); err != nil {
+		if err := d.putDeliveries(ctx, owners, deliveries); err != nil {
 			return err
 		}
 		return d.advanceCursors(ctx, owners, cursors)
@@ -82,6 +98,42 @@ func (d *Deliveries) advanceCursors(ctx context.Context, owners []fence.Owner, c
 		}
 	}
 	return d.putEntries(ctx, putCursorsSQL, e)
+}
+
+func (d *Deliveries) putDeliveries(ctx context.Context, owners []fence.Owner, deliveries map[*ownership.Hold][]account.Delivery) error {
+	var put, done entries
+	var number, tries, status, attempts, first, chats []int64
+	var ids, names, reasons, states, events []string
+	now := time.Now().UnixNano()
+
+	for _, o := range owners {
+		for _, one := range deliveries[o.Hold] {
+			if one.State == account.DeliveryDone {
+				done.add(o, one.Webhook, one.Sequence())
+				continue
+			}
+
+			list, _ := json.Marshal(one.Events) // can't fail for numbers
+			put.add(o, one.Webhook, one.Sequence())
+			number = append(number, now+int64(len(number)))
+			ids = append(ids, one.EventID)
+			tries = append(tries, int64(one.Tries))
+			status = append(status, int64(one.Status))
+			reasons = append(reasons, one.Reason)
+			states = append(states, string(one.State))
+			attempts = append(attempts, int64(one.Attempts))
+			first = append(first, database.Micros(one.FirstAttempt))
+			events = append(events, string(list))
+			chats = append(chats, one.Chat)
+			names = append(names, one.Event)
+		}
+	}
+
+	err := d.putEntries(ctx, putDeliveriesSQL, put, number, ids, tries, status, reasons, states, attempts, first, events, chats, names)
+	if err != nil {
+		return err
+	}
+	return d.putEntries(ctx, deleteDeliveriesSQL, done)
 }
 
 // entries is a list of log positions, one slice per column, for statements that write for many accounts.

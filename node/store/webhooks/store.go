@@ -149,7 +149,7 @@ func (s *Store) cursorsSince(
 		if len(list) == 0 {
 			return nil
 		}
-		_, err := s.db.Exec(database.Typed(ctx), `INSERT INTO deliveries (cliente, webhook, sequence) SELECT l.cliente, $1::text, l.sequence
+		_, err := s.db.Exec(database.Typed(ctx), `INSERT INTO webhook_cursors (cliente, webhook, sequence) SELECT l.cliente, $1::text, l.sequence
 			FROM unnest($2::bigint[], $3::bigint[]) AS l (cliente, sequence)`, w.ID, clientes, sequences)
 		return err
 	}, err
@@ -251,7 +251,7 @@ func (s *Store) DeleteWebhook(ctx context.Context, id string) error {
 		if n, err = database.RowsAffected(s.db.Exec(ctx, "DELETE FROM webhooks WHERE id = $1", id)); err != nil {
 			return err
 		}
-		_, err = s.db.Exec(ctx, "DELETE FROM deliveries WHERE webhook = $1", id)
+		_, err = s.db.Exec(ctx, "DELETE FROM webhook_cursors WHERE webhook = $1", id)
 		return err
 	})
 	if err == nil && n == 0 {

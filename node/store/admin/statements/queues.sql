@@ -5,12 +5,12 @@
 -- CROSS JOIN makes SQLite read the tables in this order. Otherwise it would scan all dead letters.
 SELECT (
 	SELECT count(*) FROM (SELECT 1 FROM events e WHERE e.cliente = $1 AND length(e.id) < 36 AND e.sequence > (
-		SELECT MIN(COALESCE(d.sequence, 0)) FROM webhooks w LEFT JOIN deliveries d ON d.webhook = w.id AND d.cliente = $1
+		SELECT MIN(COALESCE(d.sequence, 0)) FROM webhooks w LEFT JOIN webhook_cursors d ON d.webhook = w.id AND d.cliente = $1
 		WHERE w.active AND w.cliente IN (0, $1)
 	) LIMIT $3) AS waiting
 ), (
 	SELECT count(*) FROM (SELECT 1 FROM sends s WHERE s.cliente = $1 AND NOT s.done AND s.created_at > $2 LIMIT $3) AS sending
 ), (
-	SELECT count(*) FROM (SELECT 1 FROM webhooks w CROSS JOIN dead_letters l
-		WHERE l.webhook = w.id AND l.cliente = $1 AND w.cliente IN (0, $1) AND NOT l.marked LIMIT $3) AS dead
+	SELECT count(*) FROM (SELECT 1 FROM webhooks w CROSS JOIN webhook_deliveries l
+		WHERE l.webhook = w.id AND l.cliente = $1 AND w.cliente IN (0, $1) AND l.state = 'dead' LIMIT $3) AS dead
 )

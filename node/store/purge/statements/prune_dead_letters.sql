@@ -2,6 +2,6 @@
 -- is by webhook and time.
 --
 -- CROSS JOIN makes SQLite read the tables in this order. Otherwise it would scan all dead letters.
-DELETE FROM dead_letters WHERE (webhook, cliente, sequence) IN (
-	SELECT l.webhook, l.cliente, l.sequence FROM webhooks w CROSS JOIN dead_letters l WHERE l.webhook = w.id AND l.number < $1::bigint LIMIT $2
+DELETE FROM webhook_deliveries WHERE (webhook, cliente, sequence) IN (
+	SELECT l.webhook, l.cliente, l.sequence FROM webhooks w CROSS JOIN webhook_deliveries l WHERE l.webhook = w.id AND l.number < $1::bigint LIMIT $2
 )

@@ -2,7 +2,7 @@
 --
 -- Paused and disabled webhooks count too, because events queue for them. Without a webhook, the whole log counts as delivered.
 SELECT COALESCE(c.jid, ''), COALESCE(
-	(SELECT MIN(COALESCE(d.sequence, 0)) FROM webhooks w LEFT JOIN deliveries d ON d.webhook = w.id AND d.cliente = $1::bigint
+	(SELECT MIN(COALESCE(d.sequence, 0)) FROM webhooks w LEFT JOIN webhook_cursors d ON d.webhook = w.id AND d.cliente = $1::bigint
 		WHERE w.cliente IN (0, $1::bigint)),
 	(SELECT MAX(e.sequence) FROM events e WHERE e.cliente = $1::bigint), 0
 ), COALESCE((SELECT q.file_bytes FROM outbox_queues q WHERE q.cliente = $1::bigint), 0)

@@ -11,5 +11,5 @@ SELECT COALESCE(SUM((
 		SELECT e.id, e.event FROM events e WHERE e.cliente = f.cliente AND e.sequence > COALESCE(d.sequence, 0) ORDER BY e.sequence LIMIT $4
 	) AS following WHERE length(id) < 36 AND event = ANY ($3::text[])
 )), 0)::bigint
-FROM fences f LEFT JOIN deliveries d ON d.cliente = f.cliente AND d.webhook = $1
+FROM fences f LEFT JOIN webhook_cursors d ON d.cliente = f.cliente AND d.webhook = $1
 WHERE f.cliente BETWEEN $2::bigint AND CASE WHEN $2::bigint = 0 THEN 9223372036854775807 ELSE $2::bigint END

@@ -7,11 +7,11 @@ FROM (
 	FROM (
 		SELECT COALESCE(d.sequence, 0) AS cursor, (SELECT MIN(e.sequence) FROM events e WHERE e.cliente = f.cliente) AS lowest,
 			(SELECT MAX(e.sequence) FROM events e WHERE e.cliente = f.cliente) AS highest
-		FROM fences f LEFT JOIN deliveries d ON d.cliente = f.cliente AND d.webhook = $1
+		FROM fences f LEFT JOIN webhook_cursors d ON d.cliente = f.cliente AND d.webhook = $1
 		WHERE f.cliente BETWEEN $2::bigint AND CASE WHEN $2::bigint = 0 THEN 9223372036854775807 ELSE $2::bigint END
 	) AS places
 	WHERE highest > cursor
 ) AS lag, (
-	SELECT COALESCE(SUM(CASE WHEN marked THEN 1 ELSE 0 END), 0) AS retried, COALESCE(SUM(CASE WHEN marked THEN 0 ELSE 1 END), 0) AS dead
-	FROM (SELECT marked FROM dead_letters WHERE webhook = $1 ORDER BY number DESC LIMIT $3) AS latest
+	SELECT COALESCE(SUM(CASE WHEN state <> 'dead' THEN 1 ELSE 0 END), 0) AS retried, COALESCE(SUM(CASE WHEN state <> 'dead' THEN 0 ELSE 1 END), 0) AS dead
+	FROM (SELECT state FROM webhook_deliveries WHERE webhook = $1 ORDER BY number DESC LIMIT $3) AS latest
 ) AS letters

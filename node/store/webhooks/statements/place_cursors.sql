@@ -3,7 +3,7 @@
 --
 -- Only accounts with a fence get a cursor. Others have no events, and a log without a cursor is read in full.
 -- A cursor is capped at the end of the log, because it would otherwise skip future events, and cursors never move back.
-INSERT INTO deliveries (cliente, webhook, sequence)
+INSERT INTO webhook_cursors (cliente, webhook, sequence)
 SELECT cliente, $1::text, CASE WHEN $3::bigint BETWEEN 1 AND present THEN $3::bigint - 1 ELSE present END
 FROM (
 	SELECT f.cliente, COALESCE((SELECT MAX(e.sequence) FROM events e WHERE e.cliente = f.cliente),

@@ -8,6 +8,6 @@ WITH f AS MATERIALIZED (
 	JOIN fences ON fences.cliente = l.cliente AND fences.generation = l.generation AND fences.revision = l.revision
 	FOR SHARE OF fences
 )
-INSERT INTO deliveries (cliente, webhook, sequence)
+INSERT INTO webhook_cursors (cliente, webhook, sequence)
 SELECT cliente, webhook, sequence FROM f WHERE EXISTS (SELECT 1 FROM webhooks w WHERE w.id = f.webhook)
-ON CONFLICT (cliente, webhook) DO UPDATE SET sequence = excluded.sequence WHERE deliveries.sequence < excluded.sequence
+ON CONFLICT (cliente, webhook) DO UPDATE SET sequence = excluded.sequence WHERE webhook_cursors.sequence < excluded.sequence

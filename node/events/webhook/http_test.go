@@ -18,17 +18,17 @@ import (
 )
 
 func TestCallOutcomes(t *testing.T) {
-	for want, results := range map[outcome][]callResult{
-		delivered: {{status: 200}, {status: 204}},
-		failed: {{status: 400}, {status: 401}, {status: 404}, {status: 422}, {status: 500}, {status: 503}, {status: 429}, {status: 301},
-			{err: errors.New("x")}, {err: context.DeadlineExceeded}},
-		gone:    {{status: 410}},
-		aborted: {{err: context.Canceled}},
-	} {
-		for _, res := range results {
-			if got := res.outcome(); got != want {
-				t.Errorf("%+v: got %d, want %d", res, got, want)
+	for want, statuses := range map[outcome][]int{done: {200, 204}, unavailable: {503}, rejected: {301, 400, 401, 404, 410, 422, 429, 500}} {
+		for _, status := range statuses {
+			if res := resultOf(status, ""); res.outcome != want || res.isGone() != (status == 410) {
+				t.Errorf("%+v: want outcome %d", res, want)
 			}
+		}
+	}
+
+	for err, want := range map[error]bool{errors.New("x"): false, context.DeadlineExceeded: false, context.Canceled: true} {
+		if got := (result{err: err}).isAborted(); got != want {
+			t.Errorf("%v: aborted is %v", err, got)
 		}
 	}
 }
@@ -52,7 +52,7 @@ func TestFailureReasons(t *testing.T) {
 		"the name x does not resolve": &net.OpError{Op: "dial", Err: &net.DNSError{Err: "no such host", Name: "x", Server: "10.0.0.1:53"}},
 		"the request timed out":       context.DeadlineExceeded,
 	} {
-		if got := (callResult{err: err}).reason(); got != want {
+		if got := (result{err: err}).reason(); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -76,7 +76,7 @@ func TestTransportBlocksPrivateAddressesAndRedirects(t *testing.T) {
 		if !private && (!errors.Is(res.err, netguard.ErrPrivate) || !errors.As(res.err, &dial) || requests != 0) {
 			t.Errorf("a private address was dialed: %+v", res)
 		}
-		if private && (res.status != 302 || requests != 1 || res.outcome() != failed) {
+		if private && (res.status != 302 || requests != 1 || res.outcome != rejected) {
 			t.Errorf("%+v after %d calls", res, requests)
 		}
 	}

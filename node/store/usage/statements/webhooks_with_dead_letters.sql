@@ -1,3 +1,0 @@
--- Reads the webhooks that have dead letters of account $1. Those of deleted webhooks don't count, because the cleanup deletes them.
-SELECT w.id FROM webhooks w WHERE w.cliente IN (0, $1::bigint)
-	AND (SELECT l.sequence FROM dead_letters l WHERE l.webhook = w.id AND l.cliente = $1::bigint ORDER BY l.sequence LIMIT 1) IS NOT NULL
