@@ -238,6 +238,19 @@ func TestStorageLimitKeepsUndeliveredEvents(t *testing.T) {
 	})
 }
 
+func TestStorageLimitKeepsAllMessagesOfAWaitingBurst(t *testing.T) {
+	onUsage(t, func(t *testing.T, f *usageFixture) {
+		f.receive(1, 16)
+		f.pausedWebhook(6)
+		burst := account.Delivery{Webhook: "wh_1", Cliente: 5, Events: []int64{2, 3, 5}, State: account.DeliveryWaiting}
+		f.Check(f.Store.Deliveries.Save(f.Ctx, nil, lettersByHold{f.Account.Guard.Hold: {burst}}))
+
+		tracker, _ := f.own()
+		f.waitUsage(tracker, isFull)
+		f.waitRows(sequencesSQL, "2 3 5 7 8 9 10 11 12 13 14 15 16")
+	})
+}
+
 func TestStorageLimitKeepsWhatOutboxItemsNeed(t *testing.T) {
 	onUsage(t, func(t *testing.T, f *usageFixture) {
 		upload := cloudapi.NewUpload(5).String()
