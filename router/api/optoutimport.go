@@ -9,6 +9,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/address"
 	"session-manager/node/codes"
+	"session-manager/node/lib/numberplan"
 	"session-manager/node/lib/phonenumber"
 	"session-manager/router/call"
 	"session-manager/router/internal/rest"
@@ -34,7 +35,7 @@ func (h *Handler) ImportOptOuts(ctx context.Context, req *call.Request, s accoun
 	r := ReadFields(req, "numbers", "default_country")
 	numbers := r.Numbers(maxImportedOptOuts)
 	country := cmp.Or(r.Text("default_country"), req.Arg("default_country"))
-	if _, ok := phonenumber.Country(country); !ok && country != "" {
+	if _, ok := numberplan.Country(country); !ok && country != "" {
 		r.Fail("%s", account.ErrInvalidCountry)
 	}
 	if r.Problem != "" {

@@ -11,6 +11,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/address"
 	"session-manager/node/codes"
+	"session-manager/node/lib/numberplan"
 	"session-manager/node/lib/phonenumber"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
@@ -136,7 +137,7 @@ func (h *Handler) parseOptOut(text string) (address.Chat, error) {
 // that the numbering plans don't.
 func checkPossible(text string) error {
 	number, err := phonenumber.Parse(strings.TrimSuffix(text, address.LegacySuffix))
-	if err == nil && !phonenumber.IsPossible(number) {
+	if err == nil && !numberplan.IsPossible(number) {
 		return rest.InvalidError("The number +" + number + " can't exist; add its country code, or pass default_country")
 	}
 	return nil
@@ -145,7 +146,7 @@ func checkPossible(text string) error {
 // optOutWarning returns a warning if an entry probably protects nobody. Such a number isn't rejected, because numbering plans get outdated.
 // A LID proves that WhatsApp knows the number.
 func optOutWarning(entry account.OptOut) string {
-	if entry.Phone == "" || entry.LID != "" || phonenumber.IsValid(entry.Phone) {
+	if entry.Phone == "" || entry.LID != "" || numberplan.IsValid(entry.Phone) {
 		return ""
 	}
 	return "+" + entry.Phone + " is not a valid number, so this entry may protect nobody; check its country code and area code"

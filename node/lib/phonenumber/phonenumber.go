@@ -21,7 +21,7 @@ var (
 // Parse reads a number with its country code, in any common format. It ignores numbering plans, because WhatsApp accepts more numbers
 // than they list.
 func Parse(text string) (number string, err error) {
-	number = normalize(text)
+	number = Normalize(text)
 	switch {
 	case strings.HasPrefix(number, "0"):
 		return "", ErrTrunkPrefix
@@ -29,6 +29,12 @@ func Parse(text string) (number string, err error) {
 		return "", ErrNotANumber
 	}
 	return number, nil
+}
+
+// HasPlus reports whether a text starts with + or 00, so that it certainly has a country code.
+func HasPlus(text string) bool {
+	text = strings.TrimPrefix(strings.Map(LatinDigit, trimApostrophe(StripInvisible(text))), "(")
+	return strings.HasPrefix(text, "+") || strings.HasPrefix(text, "00")
 }
 
 // IsDigits reports whether s consists of one or more ASCII digits.
@@ -47,11 +53,11 @@ func TrimFraction(text string) string {
 	return zeroFraction.ReplaceAllString(text, "$1$2$3$4")
 }
 
-// normalize reduces a number with country code to its digits. It drops separators (spaces, dashes, dots,
+// Normalize reduces a number with country code to its digits. It drops separators (spaces, dashes, dots,
 // parentheses, slashes), the text direction marks that get copied from address books (such as U+202A to U+202C), a
 // leading + or 00, and the trunk prefix in "+49 (0) 151". It accepts the digits of any script. It keeps other
 // characters, so that the caller can reject the number.
-func normalize(number string) string {
+func Normalize(number string) string {
 	number = strings.Map(func(r rune) rune {
 		if unicode.Is(unicode.Pd, r) || strings.ContainsRune("./\u2212", r) { // dashes, and the minus sign
 			return -1

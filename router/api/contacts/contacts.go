@@ -8,7 +8,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/address"
 	"session-manager/node/codes"
-	"session-manager/node/lib/phonenumber"
+	"session-manager/node/lib/numberplan"
 	"session-manager/node/ownership"
 	"session-manager/router/api"
 	"session-manager/router/call"
@@ -100,7 +100,7 @@ func readCountry(r *api.Fields) string {
 		return ""
 	}
 
-	country, ok := phonenumber.Country(jsonbody.Literal(raw))
+	country, ok := numberplan.Country(jsonbody.Literal(raw))
 	if !ok {
 		r.Fail("%s", account.ErrInvalidCountry)
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"session-manager/node/address"
+	"session-manager/node/lib/numberplan"
 	"session-manager/node/lib/phonenumber"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
@@ -95,10 +96,10 @@ func countryField(body fields) string {
 
 // isCallersOwnField reports whether a text has a default_country that is no country code, and that its recipient doesn't need.
 func isCallersOwnField(body fields, to string) bool {
-	_, isCountry := phonenumber.Country(jsonbody.Literal(body[countryField(body)]))
+	_, isCountry := numberplan.Country(jsonbody.Literal(body[countryField(body)]))
 	isText := jsonbody.IsNull(body["type"]) || jsonbody.Literal(body["type"]) == "text"
 	number, _ := phonenumber.Parse(to)
-	return isText && !isCountry && (strings.Contains(to, "@") || phonenumber.HasPlus(to) || phonenumber.IsValid(number))
+	return isText && !isCountry && (strings.Contains(to, "@") || phonenumber.HasPlus(to) || numberplan.IsValid(number))
 }
 
 // takeCountry removes default_country from a request's query and fields, and returns it. The field takes precedence.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/numberplan"
 	"session-manager/node/lib/phonenumber"
 )
 
@@ -14,15 +15,15 @@ func ResolveNumber(address, country string) (string, error) {
 	if country == "" {
 		return address, nil
 	}
-	country, ok := phonenumber.Country(country)
+	country, ok := numberplan.Country(country)
 	if !ok {
 		return address, account.ErrInvalidCountry
 	}
 
-	number, err := phonenumber.ParseIn(address, country)
+	number, err := numberplan.ParseIn(address, country)
 	asWritten, _ := phonenumber.Parse(address)
 	switch {
-	case errors.Is(err, phonenumber.ErrAmbiguous):
+	case errors.Is(err, numberplan.ErrAmbiguous):
 		return address, fmt.Errorf("the number %.40q %w", address, err)
 	case err != nil, number == asWritten: // the handler reads a JID, and rejects what is no address
 		return address, nil

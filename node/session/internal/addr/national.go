@@ -6,7 +6,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
-	"session-manager/node/lib/phonenumber"
+	"session-manager/node/lib/numberplan"
 )
 
 // ParseNational is like ParseRecipient, but also accepts numbers of country without their country code. country may
@@ -19,11 +19,11 @@ func ParseNational(text, country string) (types.JID, error) {
 	if country == "" {
 		return ParseRecipient(text)
 	}
-	country, ok := phonenumber.Country(country)
+	country, ok := numberplan.Country(country)
 	if !ok {
 		return types.JID{}, account.ErrInvalidCountry
 	}
 
-	number, _ := phonenumber.ParseIn(text, country)
+	number, _ := numberplan.ParseIn(text, country)
 	return ParseRecipient(cmp.Or(number, text))
 }

@@ -61,15 +61,12 @@ func (b *builder) buildItems(ctx context.Context, client *whatsmeow.Client, to t
 
 // itemSend returns the record of an album's item.
 func (s *Sender) itemSend(m *account.Message, parentID string, index int) account.Send {
-	return s.newSend(itemKey(parentID, index), m)
+	return s.newSend(account.AlbumItemKey(parentID, index), m)
 }
-
-// itemKey returns the idempotency key of an album's item. It has spaces, so it can't collide with a caller's key.
-func itemKey(parentID string, index int) string { return fmt.Sprintf("album %s %d", parentID, index) }
 
 // checkNotAlbum rejects the ID of an album's parent. Phones show only the items, so changing the parent has no visible effect.
 func (b *builder) checkNotAlbum(ctx context.Context, id string) error {
-	_, isAlbum, err := b.sends.StoredSend(ctx, itemKey(id, 0))
+	_, isAlbum, err := b.sends.StoredSend(ctx, account.AlbumItemKey(id, 0))
 	if err == nil && isAlbum {
 		return fmt.Errorf("%w: %s is the ID of an album: use the IDs of its items, from message_ids", account.ErrInvalidMessage, id)
 	}
@@ -114,7 +111,7 @@ func (s *Sender) sendItems(
 // recallAlbum reports how far an album got whose parent has been acknowledged, and adds the IDs of its items to sent. Items are sent in
 // order, so the album is complete if its last item is.
 func (s *Sender) recallAlbum(ctx context.Context, m *account.Message, sent *account.Sent) (Progress, error) {
-	last, _, err := s.store.StoredSend(ctx, itemKey(sent.MessageID, len(m.Album)-1))
+	last, _, err := s.store.StoredSend(ctx, account.AlbumItemKey(sent.MessageID, len(m.Album)-1))
 	if err != nil {
 		return PartlySent, incompleteAlbum(err)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/lib/contactcard"
+	"session-manager/node/lib/numberplan"
 	"session-manager/node/lib/phonenumber"
 	"session-manager/node/session/internal/addr"
 )
@@ -129,5 +130,5 @@ func cardNumber(p contactcard.Phone) (number types.JID, isFull bool) {
 		return number, false
 	}
 	// Programs copy the digits of any number into waid, and so does the Cloud API route, whose cards are part of the request's hash.
-	return number, len(number.User) >= longNumber || phonenumber.IsValid(number.User)
+	return number, len(number.User) >= longNumber || numberplan.IsValid(number.User)
 }

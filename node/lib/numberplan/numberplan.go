@@ -1,4 +1,5 @@
-package phonenumber
+// Package numberplan reads national phone numbers, and checks numbers against their country's numbering plan.
+package numberplan
 
 import (
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"golang.org/x/text/language"
 
 	"session-manager/node/lib/numberform"
+	"session-manager/node/lib/phonenumber"
 )
 
 // Country returns the two capital letters of a country, given its code of two or three letters in any case, or its calling code.
@@ -26,34 +28,28 @@ func Country(text string) (country string, ok bool) {
 	return country, phonenumbers.GetSupportedRegions()[country]
 }
 
-// HasPlus reports whether a text starts with + or 00, so that it certainly has a country code.
-func HasPlus(text string) bool {
-	text = strings.TrimPrefix(strings.Map(LatinDigit, trimApostrophe(StripInvisible(text))), "(")
-	return strings.HasPrefix(text, "+") || strings.HasPrefix(text, "00")
-}
-
 // ErrAmbiguous means that the same digits are a valid number both with and without a country code.
 var ErrAmbiguous = errors.New("is ambiguous")
 
-// ParseIn is like Parse, but also reads the numbers of a country without their country code. With ErrAmbiguous, it still returns the
-// reading that belongs to the country.
+// ParseIn is like phonenumber.Parse, but also reads the numbers of a country without their country code.
+// With ErrAmbiguous, it still returns the reading that belongs to the country.
 func ParseIn(text, country string) (number string, err error) {
-	international, err := Parse(text)
-	national := withCountryCode(normalize(text), country)
-	if HasPlus(text) || national == "" || national == international {
+	international, err := phonenumber.Parse(text)
+	national := withCountryCode(phonenumber.Normalize(text), country)
+	if phonenumber.HasPlus(text) || national == "" || national == international {
 		return international, err
 	}
 
 	hasOwnCode := strings.HasPrefix(international, strconv.Itoa(phonenumbers.GetCountryCodeForRegion(country)))
 	switch {
 	case !hasOwnCode && IsPossible(national) && isPunctuatedNationally(text, national, international):
-		return Parse(national)
+		return phonenumber.Parse(national)
 	case IsValid(international) && IsValid(national) && numberform.Other(national) != international:
 		return chooseReading(national, international, hasOwnCode)
 	case IsValid(international):
 		return international, nil
 	case IsValid(national), IsPossible(national) && !(hasOwnCode && IsPossible(international)):
-		return Parse(national)
+		return phonenumber.Parse(national)
 	}
 	return international, err
 }
@@ -83,7 +79,7 @@ func isPunctuatedNationally(text, national, international string) bool {
 		return false
 	}
 
-	written := gaps(TrimFraction(text))
+	written := gaps(phonenumber.TrimFraction(text))
 	usual := gaps(phonenumbers.Format(own, phonenumbers.NATIONAL))
 	afterForeignCode := uint64(1) << len(phonenumbers.GetNationalSignificantNumber(foreign))
 	if written&usual == 0 || written == afterForeignCode && !strings.Contains(text, "(") {
@@ -112,7 +108,7 @@ func withCountryCode(digits, country string) string {
 		digits = mexicanPrefix.ReplaceAllString(digits, "$2")
 	}
 	parsed, err := phonenumbers.Parse(digits, country)
-	if err != nil || !IsDigits(digits) { // the library would convert letters to the digits on a keypad
+	if err != nil || !phonenumber.IsDigits(digits) { // the library would convert letters to the digits on a keypad
 		return ""
 	}
 	return digitsOf(parsed)
