@@ -11119,6 +11119,7 @@ components:
         native: {type: boolean, description: "`true` if the request asked for reply buttons, even if WhatsApp rejected them."}
         offset: {type: integer, description: How many options in earlier messages share this numbering.}
         follows: {type: string, description: The ID of the last of those messages.}
+        numbers: {type: array, items: {type: integer}, description: "The numbers that the text gives the options, unless they count up from 1."}
     OfferedOption:
       description: One option that a sent message offers.
       type: object

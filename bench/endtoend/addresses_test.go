@@ -130,6 +130,7 @@ func TestOptOutOfAnInvalidNumberWarns(t *testing.T) {
 	numbers := []string{"(11) 98888-0007"}
 
 	f.wantIn("POST", "/opt-outs", object{"numbers": numbers}, 200, `"phone":"11988880007","warning":"+11988880007 is not a valid number`)
+	f.wantIn("POST", "/opt-outs", object{"numbers": []string{"(51) 98888-0007"}}, 200, "read as a country code")
 	f.wantIn("PUT", "/opt-outs/988880007?default_country=BR", nil, 200, `"warning"`)
 	f.wantIn("POST", "/opt-outs", object{"numbers": numbers, "default_country": "BR"}, 200, `"phone":"5511988880007"}]}`)
 }

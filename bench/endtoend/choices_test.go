@@ -84,3 +84,15 @@ func TestSendFileByMediaID(t *testing.T) {
 		return false
 	})
 }
+
+func TestRepliesGoByTheNumbersThatAMenuShows(t *testing.T) {
+	t.Parallel()
+	f := joinShared(t, cluster.SQLite, 1).withOutbox()
+	options := []object{{"id": "yes", "title": "Confirm"}, {"id": "move", "title": "Move"}, {"id": "stop", "title": "Stop"}}
+
+	for reply, want := range map[string]string{"3": "move", "0": "stop"} {
+		menu := textTo(f.ana, "15.30 today?\n1. Confirm\n*3)* Move\n0 - Stop", object{"choices": object{"kind": "list", "options": options}})
+		f.call("POST", "/send", menu, 200, nil)
+		f.wantIn("GET", "/messages/"+f.hear(f.ana, reply), nil, 200, `"id":"`+want+`"`)
+	}
+}

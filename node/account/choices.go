@@ -16,6 +16,8 @@ type Choices struct {
 	// The session sets both after the request has been hashed.
 	Offset  int    `json:"offset,omitempty"`
 	Follows string `json:"follows,omitempty"`
+	// Numbers has the numbers that the text shows for the options, unless they count up from 1. The session sets it, too.
+	Numbers []int `json:"numbers,omitempty"`
 	// SharedSince is when the request arrived, if the session may renumber the Lines in its text. Otherwise it is zero.
 	SharedSince time.Time `json:"-"`
 }
@@ -67,4 +69,12 @@ func (c *Choices) Lines() string {
 type Question struct {
 	MessageID string // empty if the last message offers none
 	AskedAt   time.Time
+}
+
+// Number returns the number with which the recipient picks the option at an index.
+func (c *Choices) Number(i int) int {
+	if i < len(c.Numbers) {
+		return c.Numbers[i]
+	}
+	return c.Offset + i + 1
 }

@@ -67,6 +67,10 @@ func (h *Handler) ImportOptOuts(ctx context.Context, req *call.Request, s accoun
 		entry := command.Entries[i]
 		result.Phone = rest.OrNull(entry.Phone)
 		result.Warning = optOutWarning(entry.OptOut)
+		if result.Warning == "" && country == "" && phonenumber.LooksNational(result.Input) {
+			result.Warning = "The first digits were read as a country code; pass default_country if they are an area code"
+		}
+
 		result.Result = "already_listed"
 		if entry.IsNew {
 			result.Result = "added"

@@ -1,7 +1,6 @@
 package webhook
 
 import (
-	"errors"
 	"slices"
 	"strings"
 
@@ -31,12 +30,11 @@ func (l *ignoreList) has(chat address.Chat) bool {
 		slices.ContainsFunc(l.suffixes, func(suffix string) bool { return strings.HasSuffix(chat.JID(), suffix) })
 }
 
-// validateIgnore rejects a new entry that is meant as a phone number, but can't match anyone.
+// validateIgnore rejects a new entry that lacks its country code, and so would match nobody or a stranger.
 func validateIgnore(w, old *account.Webhook) error {
 	for _, entry := range w.Ignore {
-		if _, err := address.Parse(entry); errors.Is(err, phonenumber.ErrTrunkPrefix) && !strings.Contains(entry, "@") &&
-			!slices.Contains(old.Ignore, entry) {
-			return invalid("ignore: %.40q %w", entry, phonenumber.ErrTrunkPrefix)
+		if phonenumber.LooksNational(entry) && !slices.Contains(old.Ignore, entry) {
+			return invalid("ignore: write %.40q with + and its country code", entry)
 		}
 	}
 	return nil

@@ -37,6 +37,11 @@ func HasPlus(text string) bool {
 	return strings.HasPrefix(text, "+") || strings.HasPrefix(text, "00")
 }
 
+// LooksNational reports whether a text starts like a number without its country code: with a trunk prefix, or an area code in parentheses.
+func LooksNational(text string) bool {
+	return !HasPlus(text) && !strings.Contains(text, "@") && strings.IndexAny(StripInvisible(text), "(0") == 0
+}
+
 // IsDigits reports whether s consists of one or more ASCII digits.
 func IsDigits(s string) bool {
 	return s != "" && strings.Trim(s, "0123456789") == ""

@@ -42,9 +42,14 @@ func (h *handler) cancelAll(ctx context.Context, req *call.Request, stores Store
 			return h.reject(req, err)
 		}
 	}
-	return api.WarnIfUnresolved(call.JSON(http.StatusOK, struct {
+
+	resp := call.JSON(http.StatusOK, struct {
 		Canceled int `json:"canceled"`
-	}{canceled}), unresolved)
+	}{canceled})
+	if chat := address.Chat(filter.Chats); len(chat.LIDs()) > 0 && len(chat.Phones()) == 0 {
+		resp.Reason = "NUMBER_NOT_RESOLVED: this person hides their number, so items that were queued for the number are not affected"
+	}
+	return api.WarnIfUnresolved(resp, unresolved)
 }
 
 // identifyRecipient is the owner's part of DELETE /outbox. It responds with 204 once the store has the recipient's LID, if there is one.

@@ -42,7 +42,7 @@ func chosenIndex(c *account.Choices, text string) (i int, ok bool) {
 	for _, matches := range rules {
 		count := 0
 		for at, o := range c.Options {
-			if matches(c.Offset+at+1, o.Title) {
+			if matches(c.Number(at), o.Title) {
 				i = at
 				count++
 			}

@@ -120,6 +120,7 @@ func (c *chatMessage) Build(ctx context.Context, request *keyed.Request) (err er
 // Commit prepares the send's record. Transmit stores it, in one transaction with the ratchets that the message advances.
 func (c *chatMessage) Commit(ctx context.Context, request *keyed.Request) error {
 	c.send = c.sender.newSend(request.Key, c.message)
+	c.send.Annotations.Choices = withShownNumbers(c.message.Choices, c.message.Text)
 	if err := c.continueNumbering(ctx); err != nil {
 		return err
 	}

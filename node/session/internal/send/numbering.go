@@ -3,7 +3,9 @@ package send
 import (
 	"context"
 	"encoding/json"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -25,6 +27,30 @@ const (
 	// MaxSharedOptions limits the options in one numbering, and so the messages that are read to match an answer.
 	MaxSharedOptions = 100
 )
+
+// menuLine matches the number at the start of a menu's line, as in "0. Back", "*9)* Stop", "2 - Hours" or with a keycap emoji.
+var menuLine = regexp.MustCompile(`(?m)^[ *_(\[]*(\d{1,3})[*_]*(?:(?:[.)\]]| ?[-–] ?)[^\d ]|(?:[.)\]]| [-–]) |\x{fe0f}?\x{20e3})`)
+
+// withShownNumbers returns choices, which may be nil, with the numbers that a text gives its options. A menu often ends with 0 or 9.
+func withShownNumbers(choices *account.Choices, text string) *account.Choices {
+	if choices == nil || strings.Contains(text, choices.Lines()) {
+		return choices
+	}
+
+	shown := *choices
+	shown.Numbers = nil
+	differs := false
+	for i, line := range menuLine.FindAllStringSubmatch(text, len(choices.Options)+1) {
+		number, _ := strconv.Atoi(line[1])
+		shown.Numbers = append(shown.Numbers, number)
+		differs = differs || number != i+1
+	}
+
+	if !differs || len(shown.Numbers) != len(choices.Options) {
+		return choices
+	}
+	return &shown
+}
 
 // continueNumbering renumbers the options of a button message that continues a question. The caller holds the send
 // lock, so the previous part is already stored.
