@@ -47,13 +47,13 @@ func TestHeldItemsCostNothingUntilTheLimitEnds(t *testing.T) {
 }
 
 func TestHeldItemIsSentWhenThePersonWrites(t *testing.T) {
-	for name, event := range map[string]string{"by number": `{"phone":"a","lid":"x"}`, "by LID": `{"phone":null,"lid":"a"}`} {
-		t.Run(name, func(t *testing.T) {
+	for suffix, event := range map[string]string{"@s.whatsapp.net": `{"phone":"a","lid":"x@lid"}`, "@lid": `{"phone":null,"lid":"a@lid"}`} {
+		t.Run(suffix, func(t *testing.T) {
 			withAccount(t, func(t *testing.T, a *fakeAccount) {
 				end := time.Now().Add(time.Hour)
 				a.limitNewChats(end)
-				a.add("a1", 0)
-				a.add("b1", 0)
+				a.add("a1", 0, func(i *fakeItem) { i.Chat += suffix })
+				a.add("b1", 0, func(i *fakeItem) { i.Chat += suffix })
 				time.Sleep(time.Minute)
 				a.own() // the new owner doesn't know yet that items are held
 				a.limitNewChats(end, "a", "b")

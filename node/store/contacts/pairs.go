@@ -69,13 +69,14 @@ func lastOf(list []account.PersonID) (last account.PersonID) {
 	return last
 }
 
-// Pair returns the phone number and the LID of a person. ok is false unless the account knows both.
+// Pair returns the phone number and the LID of a person. ok is false unless the account knows that they belong together.
 func (d *Directory) Pair(ctx context.Context, c ownership.Cliente, chat address.Chat) (_ account.PersonID, ok bool, err error) {
-	p, err := d.Identify(ctx, c, chat)
-	if err != nil || p.Phone == "" || p.LID == "" {
+	pairs, err := d.KnownPairs(ctx, c, chat)
+	lid, phone := likeliest(chat, pairs)
+	if pairs[address.LID(lid)] == "" {
 		return account.PersonID{}, false, err
 	}
-	return account.PersonID{Phone: p.Phone, LID: address.LID(p.LID)}, true, nil
+	return account.PersonID{Phone: phone, LID: address.LID(lid)}, true, err
 }
 
 // people runs a query whose rows are a LID and a phone number.
