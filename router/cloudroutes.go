@@ -35,7 +35,7 @@ func (r *Router) cloudActions() []call.Action {
 		row("cloud-webhook", "POST /{id}", keys.Webhooks, changes, h.ForAccount((*cloud.Handler).SetUp)),
 		row("cloud-file", "POST /{id}/media", keys.Send, call.HasBody|call.Slow|call.AcceptsFile, h.ForAccount((*cloud.Handler).Upload)),
 		row("cloud-file", "GET /{id}/content", keys.Read, call.Slow, h.Content),
-		row("cloud-file", "DELETE /{id}", keys.Send, call.Slow, h.Delete),
+		row("cloud-file", "DELETE /{id}", keys.Send, call.Slow|call.Audited, h.Delete),
 		row("cloud", "GET /{id}", keys.Read, call.Slow|call.NeedsBaseURL, h.Get),
 	}
 }

@@ -65,7 +65,7 @@ func TestKeyForOneAccountImpliesIt(t *testing.T) {
 		t.Errorf("GET /events: got %d %v %s, want a response of the owner", got.code, got.header, got.body)
 	}
 	r.admin.Wait()
-	entries, err := r.fixture.AuditEntries(t.Context(), "", 10)
+	entries, err := r.fixture.AuditEntries(t.Context(), "", "", 10)
 	if err != nil || len(entries) != 2 || entries[0].Cliente != 51 || entries[1].Cliente != 51 {
 		t.Errorf("got the audit entries %+v, %v, want two of account 51", entries, err)
 	}

@@ -122,12 +122,12 @@ func (b *fakeStore) PutAuditEntry(_ context.Context, act account.AuditEntry) err
 	return nil
 }
 
-func (b *fakeStore) AuditEntries(_ context.Context, before string, limit int) ([]account.AuditEntry, error) {
+func (b *fakeStore) AuditEntries(_ context.Context, key, before string, limit int) ([]account.AuditEntry, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	var latest []account.AuditEntry
 	for i := len(b.audit) - 1; i >= 0 && len(latest) < limit; i-- {
-		if act := b.audit[i]; before == "" || fmt.Sprintf("%09d", i) < before {
+		if act := b.audit[i]; (key == "" || key == act.Key) && (before == "" || fmt.Sprintf("%09d", i) < before) {
 			act.ID = fmt.Sprintf("%09d", i)
 			latest = append(latest, act)
 		}

@@ -42,8 +42,8 @@ func TestOptOutsAreChangedOnTheOwner(t *testing.T) {
 		t.Errorf("removing an opt-out needs the scope %s", scope)
 	}
 	testwait.Eventually(t, "the removal is audited", func() bool {
-		entries, _ := w.AuditEntries(t.Context(), "", 9)
-		return len(entries) == 1 && entries[0].Method == "DELETE" && entries[0].Path == "/opt-outs/*0002"
+		entries, _ := w.AuditEntries(t.Context(), "", "", 9)
+		return slices.ContainsFunc(entries, func(e account.AuditEntry) bool { return e.Method == "DELETE" && e.Path == "/opt-outs/*0002" })
 	})
 
 	for err, want := range map[error]int{

@@ -156,7 +156,7 @@ func TestConnectStartsAStoppedSession(t *testing.T) {
 		t.Errorf("got %d %s with the commands %v", got.code, got.body, s.commands)
 	}
 	testwait.Eventually(t, "the audit entry", func() bool {
-		acts, _ := second.fixture.fakeStore.AuditEntries(t.Context(), "", 9)
+		acts, _ := second.fixture.fakeStore.AuditEntries(t.Context(), "", "", 9)
 		return len(acts) == 1 && acts[0].Path == "/connect" && acts[0].Cliente == 51
 	})
 }

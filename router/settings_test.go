@@ -3,6 +3,7 @@ package router
 import (
 	"errors"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -73,8 +74,8 @@ func TestSettingsStoredButNotApplied(t *testing.T) {
 		t.Errorf("%d %s, stored: %+v", a.code, a.body, w.fakeStore.settings[51])
 	}
 	r.admin.Wait()
-	if acts, err := w.fakeStore.AuditEntries(t.Context(), "", 10); err != nil || len(acts) != 1 || acts[0].Status != 504 ||
-		acts[0].Cliente != 51 {
+	if acts, err := w.fakeStore.AuditEntries(t.Context(), "", "", 10); err != nil || len(acts) != 1 || acts[0].Status != 504 ||
+		acts[0].Cliente != 51 || !slices.Equal(acts[0].Changed, []string{"mark_read"}) {
 		t.Errorf("got the audit entries %+v, %v", acts, err)
 	}
 }

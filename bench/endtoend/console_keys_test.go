@@ -20,7 +20,7 @@ func prepareKey(name string) func(browser, *cluster.Client) {
 	}
 }
 
-// An operator creates a key, sees its secret once, and revokes it. The audit log shows both, and filters by account.
+// An operator creates a key, sees its secret once, and revokes it. The audit log shows both, and filters by key and account.
 func TestConsoleManagesKeysAndShowsAuditLog(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
@@ -54,6 +54,7 @@ func TestConsoleManagesKeysAndShowsAuditLog(t *testing.T) {
 	for _, text := range []string{"Created an API key", "Revoked an API key", "/keys/shop", "Created a linking URL"} {
 		b.waitText("audit", text)
 	}
+	b.run(chromedp.SendKeys("#audit-key", "x"), chromedp.WaitVisible("#no-entries"), chromedp.SendKeys("#audit-key", "\b"))
 	b.run(chromedp.SendKeys("#audit-account", "52"), chromedp.WaitVisible(`//*[@id="audit"]/tbody[count(tr)=1][contains(., "shop")]`),
 		chromedp.Click("#audit button"), chromedp.WaitVisible(`//dialog[contains(., "Request ID") and contains(., "201")]`))
 }

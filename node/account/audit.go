@@ -14,4 +14,15 @@ type AuditEntry struct {
 	Status    int       `json:"status"`
 	RequestID string    `json:"request_id"`
 	Node      string    `json:"node"`
+
+	// Chat and Tag come from the request's parameters. Like Path, they have only the last digits of a phone number.
+	Chat string `json:"chat,omitempty"`
+	Tag  string `json:"tag,omitempty"`
+	AuditDetails
+}
+
+// AuditDetails are the parts of an AuditEntry that only the request's handler knows.
+type AuditDetails struct {
+	Changed []string `json:"changed,omitempty"` // names of settings or of a batch's fields; values may be secrets or texts
+	Paused  *bool    `json:"paused,omitempty"`  // whether a batch was paused or resumed
 }

@@ -31,7 +31,7 @@ var (
 	Deletion = &Kind{
 		Name:   "Deleting a message or status",
 		Routes: []string{"DELETE /messages/{id}", "DELETE /stories/{id}"},
-		Exempt: []Exemption{{[]Rule{OptOuts, NewChats, Storage}, "Taking something back must always be possible."}, notAudited},
+		Exempt: []Exemption{{[]Rule{OptOuts, NewChats, Storage}, "Taking something back must always be possible."}},
 	}
 	OptOutReply = &Kind{
 		Name:   "Confirming an opt-out",

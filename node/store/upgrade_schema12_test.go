@@ -95,7 +95,7 @@ func checkAdministration(ctx context.Context, t *testing.T, s *store.Store) {
 	if keys, err := s.Keys.Keys(ctx); err != nil || len(keys) != 1 || keys[0].Name != "shop" || keys[0].Grants != "shop 5 send hash" {
 		t.Errorf("keys %+v, %v", keys, err)
 	}
-	if entries, err := s.Audit.AuditEntries(ctx, "", 10); err != nil || len(entries) != 1 ||
+	if entries, err := s.Audit.AuditEntries(ctx, "shop", "", 10); err != nil || len(entries) != 1 ||
 		entries[0].Path != "/session/stop" || entries[0].Cliente != 8 {
 		t.Errorf("audit entries %+v, %v", entries, err)
 	}

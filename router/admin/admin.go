@@ -14,6 +14,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/address"
 	"session-manager/node/codes"
+	"session-manager/node/lib/fair"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/rest"
@@ -36,7 +37,7 @@ type Config struct {
 	KeyProblem func(ctx context.Context, bridge *account.Chatwoot) (string, error)
 	// Phone returns an account's phone number as digits, or "" if it isn't known.
 	Phone          func(ctx context.Context, c ownership.Cliente) (string, error)
-	MaxAuditWrites int           // limit on concurrent audit writes
+	MaxAuditWrites int           // limit on concurrent audit writes, for operators and again for all other callers
 	StoreTimeout   time.Duration // timeout for a call to the store
 	Log            *slog.Logger
 }
@@ -52,12 +53,15 @@ type Stores struct {
 type Handler struct {
 	cfg         Config
 	auditWrites sync.WaitGroup // audit writes in flight
-	auditSlots  chan struct{}  // holds a token per audit write
+
+	// Each audit write holds a slot. Operators have their own, so that tenants can't cause their entries to be dropped.
+	operatorSlots, tenantSlots *fair.Pool
 }
 
 // New returns a Handler. Call Wait before the process exits.
 func New(c Config) *Handler {
-	return &Handler{cfg: c, auditSlots: make(chan struct{}, c.MaxAuditWrites)}
+	slots := int64(c.MaxAuditWrites)
+	return &Handler{cfg: c, operatorSlots: fair.NewPool(slots).WithoutReserve(), tenantSlots: fair.NewPool(slots)}
 }
 
 // Wait blocks until all pending audit writes have finished.

@@ -16,14 +16,14 @@ import (
 
 func (h *Handler) auditRoutes() []call.Action {
 	return []call.Action{
-		{Name: "order", Route: "GET /audit", Scope: keys.Operator, Account: call.ByHeaderOrAll, Query: "limit cursor", Local: h.Audit},
+		{Name: "order", Route: "GET /audit", Scope: keys.Operator, Account: call.ByHeaderOrAll, Query: "limit cursor key", Local: h.Audit},
 	}
 }
 
 // AuditStore holds the audit log.
 type AuditStore interface {
 	PutAuditEntry(ctx context.Context, entry account.AuditEntry) error
-	AuditEntries(ctx context.Context, before string, limit int) ([]account.AuditEntry, error)
+	AuditEntries(ctx context.Context, key, before string, limit int) ([]account.AuditEntry, error)
 }
 
 // auditEntryBody is an audit entry with its time in the API's format.
@@ -39,7 +39,8 @@ const maxAuditScan = 10_000
 // auditBatchSize is the number of entries per query when filtering by account.
 const auditBatchSize = 500
 
-// Audit handles GET /audit. It lists the newest entries first, and only those of one account if X-Cliente-Id is set.
+// Audit handles GET /audit. It lists the newest entries first, and only those of one account if X-Cliente-Id is set. The parameter key
+// selects those of one API key, through an index, so that no number of other entries hides them.
 func (h *Handler) Audit(ctx context.Context, req *call.Request) call.Response {
 	store := h.cfg.Stores().Audit
 	if store == nil {
@@ -56,7 +57,7 @@ func (h *Handler) Audit(ctx context.Context, req *call.Request) call.Response {
 	}
 	page, cursor, more := []auditEntryBody{}, req.Arg("cursor"), true
 	for read := 0; more && len(page) < limit && read < maxAuditScan; {
-		entries, err := store.AuditEntries(ctx, cursor, batchSize)
+		entries, err := store.AuditEntries(ctx, req.Arg("key"), cursor, batchSize)
 		if err != nil {
 			return h.reject(req, err)
 		}
@@ -85,7 +86,7 @@ const minAuditWait = 500 * time.Millisecond
 
 // RecordAudit logs a command and, unless it was rejected, stores an audit entry in the background. It blocks only while
 // too many writes are in flight. If the write fails, the log line is the only record.
-func (h *Handler) RecordAudit(start time.Time, entry account.AuditEntry) {
+func (h *Handler) RecordAudit(req *call.Request, start time.Time, entry account.AuditEntry) {
 	entry.Node = h.cfg.Node
 	level, msg := slog.LevelInfo, "command accepted"
 	if entry.Status >= http.StatusBadRequest {
@@ -102,14 +103,23 @@ func (h *Handler) RecordAudit(start time.Time, entry account.AuditEntry) {
 	if store == nil || nothingDone {
 		return
 	}
-	select { // the command may already have used up StoreTimeout
-	case h.auditSlots <- struct{}{}:
-	case <-time.After(max(minAuditWait, h.cfg.StoreTimeout-time.Since(start))):
+
+	slots := h.tenantSlots
+	if req.Action.Scope != 0 && req.HasScope(keys.Operator) { // anyone can call a route without a scope
+		slots = h.operatorSlots
+	}
+	holder := req.Holder()
+
+	// The command may already have used up StoreTimeout.
+	wait, cancel := context.WithTimeout(context.Background(), max(minAuditWait, h.cfg.StoreTimeout-time.Since(start)))
+	defer cancel()
+	if slots.Acquire(wait, holder, 1) != nil {
 		h.cfg.Log.Warn("audit entry dropped: too many pending writes", "request_id", entry.RequestID)
 		return
 	}
+
 	h.auditWrites.Go(func() {
-		defer func() { <-h.auditSlots }()
+		defer slots.Release(holder, 1)
 		ctx, cancel := context.WithTimeout(context.Background(), h.cfg.StoreTimeout)
 		defer cancel()
 		if err := store.PutAuditEntry(ctx, entry); err != nil {

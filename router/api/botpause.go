@@ -16,7 +16,7 @@ import (
 )
 
 func (h *Handler) botPauseRoutes() []call.Action {
-	const flags = call.Slow | call.Idempotent | call.MustExist
+	const flags = call.Slow | call.Idempotent | call.MustExist | call.Audited
 	return []call.Action{
 		{Name: "bot-pause", Route: "PUT /chats/{chat}/bot-pause", Scope: keys.Send, Number: 96, Flags: flags | call.HasBody,
 			Owner: h.PauseBot, Local: h.ForwardIfExists},

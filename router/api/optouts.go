@@ -20,7 +20,7 @@ import (
 )
 
 func (h *Handler) optOutRoutes() []call.Action {
-	const change = call.Slow | call.Idempotent | call.MustExist | call.TakesCountry
+	const change = call.Slow | call.Idempotent | call.MustExist | call.TakesCountry | call.Audited
 	return []call.Action{
 		{Name: "opt-outs", Route: "GET /opt-outs", Scope: keys.Read, Query: "limit cursor", Local: h.ListOptOuts},
 		{Name: "opt-outs", Route: "GET /opt-outs/{number}", Scope: keys.Read, Flags: call.TakesCountry, Query: "default_country",
@@ -29,7 +29,7 @@ func (h *Handler) optOutRoutes() []call.Action {
 			Query: "default_country", Owner: h.ImportOptOuts, Local: h.ForwardIfExists},
 		{Name: "opt-out", Route: "PUT /opt-outs/{number}", Scope: keys.Send, Number: 58, Flags: change,
 			Query: "default_country", Owner: h.AddOptOut, Local: h.forwardIfPossible},
-		{Name: "opt-out", Route: "DELETE /opt-outs/{number}", Scope: keys.Control, Number: 59, Flags: change | call.Audited,
+		{Name: "opt-out", Route: "DELETE /opt-outs/{number}", Scope: keys.Control, Number: 59, Flags: change,
 			Query: "default_country", Owner: h.RemoveOptOut, Local: h.ForwardIfExists},
 	}
 }

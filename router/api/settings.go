@@ -1,12 +1,15 @@
 package api
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"reflect"
+	"slices"
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
@@ -149,16 +152,37 @@ func (h *Handler) ChangeSettings(ctx context.Context, req *call.Request) call.Re
 		return rest.RejectError(h.Log, req, err)
 	}
 
-	resp := h.UpdateSettings(ctx, req, change, changedSettings)
+	var changed []string
+	resp := h.UpdateSettings(ctx, req, func(set *account.Settings) error {
+		before := settingValues(*set)
+		if err := change(set); err != nil {
+			return err
+		}
+
+		after := settingValues(*set)
+		maps.DeleteFunc(after, func(name string, value json.RawMessage) bool { return bytes.Equal(value, before[name]) })
+		changed = slices.Sorted(maps.Keys(after))
+		return nil
+	}, changedSettings)
+
 	// Waiting items are scheduled by the old rules. The request counts rather than the difference that it made, so that a caller can
 	// repeat it after a failure.
 	if resp.Status == http.StatusOK && affectsOutbox(req.Body) {
 		if err := h.WakeOutbox(ctx, req.Cliente); err != nil {
 			h.Log.Warn("waking the outbox failed", "cliente", req.Cliente, "err", err, "request_id", req.RequestID)
-			return req.Reject(codes.SettingsNotApplied)
+			resp = req.Reject(codes.SettingsNotApplied)
 		}
 	}
+
+	resp.Audit.Changed = changed
 	return resp
+}
+
+// settingValues returns the settings by their names in the API, for comparing them.
+func settingValues(set account.Settings) (values map[string]json.RawMessage) {
+	_ = json.Unmarshal(Settings(set).Body, &values) // the body is an object
+	values["proxy"] = []byte(set.Proxy)             // the response masks the password
+	return values
 }
 
 // UpdateSettings stores a change, makes the account's owner reload the settings, and renders them with show.

@@ -40,6 +40,8 @@ type Response struct {
 	Owner         string      // name of the owning node
 	Epoch         string      // ownership epoch
 	Report        string      // node to notify once the response is delivered: Here, or the owner's address
+
+	Audit account.AuditDetails // for the request's audit entry; not forwarded
 }
 
 // Here is the value of Response.Report while the response is still on the owner's node.

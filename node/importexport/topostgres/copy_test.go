@@ -52,7 +52,7 @@ func TestInvalidTextIsReplacedOnRequest(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	f.ReplaceInvalidText = true
-	f.exec(f.from, "INSERT INTO acts VALUES ('a' || char(0), ''), ('a' || x'ff', '')")
+	f.exec(f.from, "INSERT INTO acts (id, act) VALUES ('a' || char(0), ''), ('a' || x'ff', '')")
 	f.wantRunFails("duplicate key") // two rows must not become one
 
 	f.exec(f.from, "DELETE FROM acts; UPDATE whatsmeow_contacts SET push_name = 'a' || char(0) || 'b', full_name = 'c' || x'ff' || 'd'")

@@ -110,7 +110,7 @@ func TestTargetWithOtherDataIsUntouched(t *testing.T) {
 	t.Run("a row that arrives during the run", func(t *testing.T) {
 		f := newFixture(t)
 		f.afterStep = func(int) error {
-			_, err := f.to.Exec("INSERT INTO acts VALUES ('id', 'act')")
+			_, err := f.to.Exec("INSERT INTO acts (id, act) VALUES ('id', 'act')")
 			return err
 		}
 		f.wantRunFails("its table acts has rows")

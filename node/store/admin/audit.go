@@ -29,7 +29,8 @@ func (l *AuditLog) PutAuditEntry(ctx context.Context, entry account.AuditEntry) 
 	if err != nil {
 		return err
 	}
-	if _, err := l.db.Exec(ctx, "INSERT INTO acts (id, act) VALUES ($1, $2)", entry.ID, string(text)); err != nil {
+	_, err = l.db.Exec(ctx, "INSERT INTO acts (id, act, key_name) VALUES ($1, $2, $3)", entry.ID, string(text), entry.Key)
+	if err != nil {
 		return l.db.WrapError(err)
 	}
 	var cutoff ulid.ULID
@@ -41,12 +42,20 @@ func (l *AuditLog) PutAuditEntry(ctx context.Context, entry account.AuditEntry) 
 }
 
 // AuditEntries returns up to limit audit entries, latest first. If before is not "", it returns only entries older than the one
-// with that ID.
-func (l *AuditLog) AuditEntries(ctx context.Context, before string, limit int) ([]account.AuditEntry, error) {
+// with that ID. If key is not "", it returns only those of the API key with that name.
+func (l *AuditLog) AuditEntries(ctx context.Context, key, before string, limit int) ([]account.AuditEntry, error) {
 	if before == "" {
 		before = strings.Repeat("Z", ulid.EncodedSize)
 	}
-	rows, err := l.db.Query(ctx, "SELECT act FROM acts WHERE id < $1 ORDER BY id DESC LIMIT $2", before, limit)
+	if key == "" {
+		return l.queryEntries(ctx, "SELECT act FROM acts WHERE id < $1 ORDER BY id DESC LIMIT $2", before, limit)
+	}
+	return l.queryEntries(ctx, "SELECT act FROM acts WHERE key_name = $3 AND id < $1 ORDER BY id DESC LIMIT $2",
+		before, limit, database.SafeKey(key))
+}
+
+func (l *AuditLog) queryEntries(ctx context.Context, query string, args ...any) ([]account.AuditEntry, error) {
+	rows, err := l.db.Query(ctx, query, args...)
 	all, err := dbutil.ConvertRowFn[account.AuditEntry](func(row dbutil.Scannable) (a account.AuditEntry, err error) {
 		var text string
 		if err := row.Scan(&text); err != nil {

@@ -30,7 +30,7 @@ func Routes(base *api.Handler) []call.Action {
 		{Name: "labels", Route: "GET /labels", Scope: keys.Read, Number: 73, Flags: call.Slow, Query: "limit cursor", Owner: h.Labels},
 		{Name: "change-label", Route: "POST /labels", Scope: keys.Send, Number: 74, Flags: change | call.HasBody, Owner: h.CreateLabel},
 		{Name: "change-label", Route: "PATCH /labels/{id}", Scope: keys.Send, Number: 75, Flags: change | call.HasBody, Owner: h.ChangeLabel},
-		{Name: "change-label", Route: "DELETE /labels/{id}", Scope: keys.Send, Number: 76, Flags: change | call.Sweeping,
+		{Name: "change-label", Route: "DELETE /labels/{id}", Scope: keys.Send, Number: 76, Flags: change | call.Sweeping | call.Audited,
 			Owner: h.DeleteLabel},
 		{Name: "labels", Route: "GET /labels/{id}/chats", Scope: keys.Read, Number: 77, Flags: call.Slow, Query: "limit cursor",
 			Owner: h.LabeledChats},

@@ -133,6 +133,16 @@ func (h *handler) changeBatch(ctx context.Context, req *call.Request, stores Sto
 		return h.reject(req, err)
 	}
 
+	resp := h.applyChange(ctx, req, stores, change)
+	resp.Audit.Paused = change.Paused
+	if !change.ExpiresAt.IsZero() {
+		resp.Audit.Changed = []string{"expires_at"}
+	}
+	return resp
+}
+
+// applyChange changes a batch, and responds with its summary.
+func (h *handler) applyChange(ctx context.Context, req *call.Request, stores Stores, change account.BatchChange) call.Response {
 	if err := stores.Outbox.ChangeBatch(ctx, req.Cliente, req.Arg("tag"), change); err != nil {
 		return h.rejectWrite(req, err, "repeat the request")
 	}

@@ -24,7 +24,7 @@ func Routes(base *api.Handler) []call.Action {
 		{Name: "story", Route: "POST /stories", Scope: keys.Control, Number: 93,
 			Flags: call.Slow | call.Idempotent | call.HasBody | call.AcceptsFile | call.Replays, Owner: h.post},
 		{Name: "story", Route: "DELETE /stories/{id}", Scope: keys.Control, Number: 94,
-			Flags: call.Slow | call.Idempotent | call.Replays | call.Sweeping, Owner: h.delete},
+			Flags: call.Slow | call.Idempotent | call.Replays | call.Sweeping | call.Audited, Owner: h.delete},
 	}
 }
 

@@ -39,7 +39,7 @@ type Config struct {
 	// OnDelivered is called once a response with a Report has been written to the caller. epoch is that of the owner.
 	// It must not block.
 	OnDelivered func(req *call.Request, report, epoch string)
-	Audit       func(start time.Time, e account.AuditEntry) // called after an audited request
+	Audit       func(req *call.Request, start time.Time, e account.AuditEntry) // called after an audited request
 	Observe     func(a *call.Action, status int, took time.Duration)
 	OnPanic     func(req *call.Request, p any) call.Response // returns the response for a request that panicked
 

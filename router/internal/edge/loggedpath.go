@@ -1,8 +1,10 @@
 package edge
 
 import (
+	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"session-manager/router/call"
 )
@@ -20,13 +22,37 @@ func loggedPath(action *call.Action, path []byte) string {
 		return string(path)
 	}
 	_, route, _ := strings.Cut(action.Route, " ")
+	if strings.HasSuffix(route, "{tag...}") {
+		return loggedTag(string(path))
+	}
 	for _, wildcard := range []string{"{number}", "{chat}", "{lid}"} {
 		if before, after, ok := strings.Cut(route, wildcard); ok {
 			address, _, _ := strings.Cut(strings.TrimPrefix(string(path), before), "/")
-			user, _, _ := strings.Cut(address, "@")
-			digits := slices.DeleteFunc([]byte(user), func(b byte) bool { return b < '0' || b > '9' })
-			return before + "*" + string(digits[max(0, len(digits)-shownDigits):]) + after
+			return before + lastDigits(address) + after
 		}
 	}
 	return string(path)
+}
+
+// longNumber matches seven or more digits, which punctuation may separate.
+var longNumber = regexp.MustCompile(`\d([^\pL\d]{0,3}\d){6,}`)
+
+// loggedTag shortens whatever may be a phone number in a batch's tag. It keeps dates, which tell many batches apart.
+func loggedTag(tag string) string {
+	return longNumber.ReplaceAllStringFunc(tag, func(number string) string {
+		if _, err := time.Parse(time.DateOnly, number); err == nil {
+			return number
+		}
+		return lastDigits(number)
+	})
+}
+
+// lastDigits shortens a phone number or a JID, as in *0001. An empty address stays empty.
+func lastDigits(address string) string {
+	if address == "" {
+		return ""
+	}
+	user, _, _ := strings.Cut(address, "@")
+	digits := slices.DeleteFunc([]byte(user), func(b byte) bool { return b < '0' || b > '9' })
+	return "*" + string(digits[max(0, len(digits)-shownDigits):])
 }

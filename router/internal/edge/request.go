@@ -2,6 +2,7 @@ package edge
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"strconv"
 	"strings"
@@ -243,8 +244,9 @@ func (s *Server) audit(ctx *fasthttp.RequestCtx, req *call.Request, resp *call.R
 	if resp.Location != "" {
 		path = resp.Location
 	}
-	s.cfg.Audit(start, account.AuditEntry{
+	s.cfg.Audit(req, start, account.AuditEntry{
 		At: time.Now().UTC(), Key: req.KeyName(), From: ctx.RemoteAddr().String(), Method: string(ctx.Method()), Path: path,
-		Cliente: int64(req.Cliente), Status: resp.Status, RequestID: req.RequestID,
+		Cliente: int64(req.Cliente), Status: resp.Status, RequestID: req.RequestID, AuditDetails: resp.Audit,
+		Chat: lastDigits(cmp.Or(req.Arg("chat"), req.Arg("to"))), Tag: loggedTag(req.Arg("tag")),
 	})
 }

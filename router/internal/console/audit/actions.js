@@ -1,7 +1,7 @@
 // Describes the requests in the audit log in words.
 import {t} from "../lib/i18n.js";
 
-// A star matches one segment of the path. A request that creates something is recorded with the path of its result.
+// A star matches one segment of the path, and .+ the rest. A request that creates something is recorded with the path of its result.
 const actions = Object.entries({
   "POST /session/start": t("Started the account"),
   "POST /connect": t("Started the account"),
@@ -22,6 +22,20 @@ const actions = Object.entries({
   "DELETE /chats/*/presence": t("Unsubscribed from a contact's presence"),
   "DELETE /contacts/*/data": t("Deleted a person's data"),
   "DELETE /opt-outs/*": t("Removed an opt-out"),
+  "PUT /opt-outs/*": t("Added an opt-out"),
+  "POST /opt-outs": t("Imported opt-outs"),
+  "PUT /contacts/*/block": t("Blocked a contact"),
+  "DELETE /contacts/*/block": t("Unblocked a contact"),
+  "DELETE /outbox/*": t("Canceled a message"),
+  "DELETE /outbox": t("Canceled queued messages"),
+  "PATCH /batches/.+": t("Changed a batch"),
+  "PUT /chats/*/bot-pause": t("Paused the bot in a chat"),
+  "DELETE /chats/*/bot-pause": t("Resumed the bot in a chat"),
+  "DELETE /chats/*": t("Deleted a chat"),
+  "DELETE /chats/*/messages": t("Cleared a chat"),
+  "DELETE /messages/*": t("Deleted a message"),
+  "DELETE /stories/*": t("Deleted a status"),
+  "DELETE /labels/*": t("Deleted a label"),
   "POST /webhooks/*": t("Created a webhook"),
   "PATCH /webhooks/*": t("Changed a webhook"),
   "DELETE /webhooks/*": t("Deleted a webhook"),
@@ -39,4 +53,7 @@ const actions = Object.entries({
 }).map(([route, text]) => ({pattern: new RegExp(`^${route.replace("*", "[^/]+")}/*$`), text}));
 
 /** describe returns what an entry's request did, or undefined for another route. @param {import("#api").AuditEntry} entry */
-export const describe = ({method, path}) => actions.find(({pattern}) => pattern.test(`${method} ${path}`))?.text;
+export function describe({method, path, paused}) {
+  if (paused !== undefined) return paused ? t("Paused a batch") : t("Resumed a batch");
+  return actions.find(({pattern}) => pattern.test(`${method} ${path}`))?.text;
+}

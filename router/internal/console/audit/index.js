@@ -13,19 +13,22 @@ import {describe} from "./actions.js";
 export default function Audit({query}) {
   const [filter, setFilter] = useState(query.get("account") ?? "");
   const cliente = useDebounced(filter.trim());
+  const [typedKey, setTypedKey] = useState(query.get("key") ?? "");
+  const keyName = useDebounced(typedKey.trim());
   return html`
     <${PageHeader} title=${t("Audit log")} description=${t("Changes to accounts, webhooks, keys and the cluster in the last 90 days.")} />
     <div class="toolbar">
       <${SearchInput} id="audit-account" label=${t("Filter by account ID")} inputmode="numeric" value=${filter} onInput=${setFilter} />
+      <${SearchInput} id="audit-key" label=${t("Filter by exact key name")} maxlength="64" value=${typedKey} onInput=${setTypedKey} />
     </div>
     ${/^([1-9]\d{0,14})?$/.test(cliente)
-      ? html`<${Entries} cliente=${cliente} />`
+      ? html`<${Entries} cliente=${cliente} keyName=${keyName} />`
       : html`<${Notice} role="alert">${t("An account ID is a positive number.")}<//>`}`;
 }
 
-/** @param {{cliente: string}} props */
-function Entries({cliente}) {
-  const log = usePages("audit", "acts", {cliente: cliente || undefined, every: 10_000});
+/** @param {{cliente: string, keyName: string}} props */
+function Entries({cliente, keyName}) {
+  const log = usePages("audit", "acts", {cliente: cliente || undefined, query: {key: keyName}, every: 10_000});
   const [selected, select] = useState(/** @type {Entry | null} */ (null));
   /** @type {import("../lib/table.js").Column<Entry>[]} */
   const columns = [
@@ -55,8 +58,10 @@ const none = html`<span class="muted">–</span>`;
 /** @param {Entry} entry */
 function actionOf(entry) {
   const text = describe(entry);
+  const subject = [entry.tag, entry.chat, entry.changed?.join(", ")].filter(Boolean).join(" · ");
   return html`
     ${text && html`<span class="audit-action">${text}</span> `}
+    ${subject && html`<bdi class="break">${subject}</bdi> `}
     ${entry.status >= 500 && html`<${Badge} tone="warn">${t("May have failed")}<//>`}
     <div class="mono break ${text ? "muted" : ""}">${entry.method} ${entry.path}</div>`;
 }
@@ -74,7 +79,8 @@ function Details({entry, onClose}) {
     <${Facts} items=${[
       [t("Time"), formatExact(entry.at)], [t("Request"), mono(`${entry.method} ${entry.path}`)], [t("Response status"), entry.status],
       [t("Account"), entry.cliente_id], [t("API key"), callerOf(entry)], [t("IP address"), mono(entry.from)], [t("Node"), entry.node],
-      [t("Request ID"), mono(entry.request_id)],
+      [t("Request ID"), mono(entry.request_id)], [t("Changed"), entry.changed?.join(", ")], [t("Tag"), entry.tag],
+      [t("Chat"), entry.chat],
     ]} />
   <//>`;
 }
