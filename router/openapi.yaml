@@ -5378,13 +5378,15 @@ paths:
       tags: [operator]
       summary: List audit entries
       description: |-
-        Returns changes to accounts, webhooks, keys and the cluster from the last 90 days, newest first.
+        Returns changes to accounts, webhooks, keys and the cluster from the last 90 days, newest first. These include cancellations,
+        pauses, deletions, blocks and changes to opt-outs.
 
         Required scope: `operator`.
       parameters:
         - {$ref: "#/components/parameters/PageLimit"}
         - {name: cursor, in: query, description: "The `next_cursor` of the previous page.", schema: {type: string}}
         - {$ref: "#/components/parameters/AccountOrAllHeader"}
+        - {name: key, in: query, description: Return only the entries of the API key with this name., schema: {type: string}}
       responses:
         "200":
           description: A page of audit entries.
@@ -6591,6 +6593,10 @@ components:
         status: {type: integer, description: The response's HTTP status.}
         request_id: {type: string}
         node: {type: string}
+        chat: {type: string, description: "The last four digits of the request's `chat` or `to`, as in `*0001`."}
+        tag: {type: string, description: "The batch's tag, with long numbers shortened to their last four digits."}
+        changed: {type: array, items: {type: string}, description: "The names of the settings that changed, or `expires_at` for a batch."}
+        paused: {type: boolean, description: Whether the request paused or resumed a batch.}
     AuditEntryList:
       type: object
       required: [acts, next_cursor]
@@ -6896,6 +6902,7 @@ components:
         origin:
           $ref: "#/components/schemas/MessageOrigin"
           description: Who sent the account's own message.
+        sent_by: {type: string, description: "The name of the API key that sent the message. Keys that are limited to chats don't see it."}
         callback_data: {type: string, description: "The `callback_data` of the request that sent the message."}
         reason: {type: string, description: "Why the content is missing, in words."}
         text: {type: [string, "null"], description: "The text. `null` if the message has a file, in which case the text is in `caption`."}
@@ -7427,7 +7434,7 @@ components:
         properties: {scopes: {anyOf: [{type: string, pattern: "operator"}, {type: array, items: {}, contains: {const: operator}}]}}
       then: {properties: {clientes: {enum: ["*", ["*"]]}}}
       properties:
-        name: {type: string, description: "A unique name, which identifies the key in the audit log.", pattern: "^[A-Za-z0-9._-]{1,64}$"}
+        name: {type: string, description: "A unique name, which appears in the audit log and `sent_by`.", pattern: "^[A-Za-z0-9._-]{1,64}$"}
         clientes:
           description: The accounts that the key can access, as an array or a comma-separated string, or `*` for all accounts.
           anyOf:
@@ -8072,7 +8079,7 @@ components:
           description: Why the item failed or expired, or why its last attempt was postponed.
           anyOf: [{$ref: "#/components/schemas/OutboxError"}, {type: "null"}]
         content:
-          description: The message, until it is sent or canceled. `null` for a key without the scope `read`, like the next seven fields.
+          description: The message, until it is sent or canceled. `null` for a key without the scope `read`, like the next eight fields.
           anyOf: [{$ref: "#/components/schemas/OutboxContent"}, {type: "null"}]
         ack_name:
           type: [string, "null"]
@@ -8096,6 +8103,9 @@ components:
           type: [string, "null"]
           description: The request's `callback_data`. `null` once the item is canceled, or its `message.sent` event is deleted.
         sent_at: {type: [string, "null"], format: date-time, description: When the message was sent.}
+        sent_by:
+          type: [string, "null"]
+          description: The name of the API key that added the item. `null` if there was none, and for a key that is limited to chats.
         warning: {$ref: "#/components/schemas/OutboxWarning", description: Present only in the response to `POST /outbox`.}
     OutboxContent:
       type: object
@@ -10450,6 +10460,7 @@ components:
         origin:
           $ref: "#/components/schemas/MessageOrigin"
           description: Who sent the account's own message.
+        sent_by: {type: string, description: "The name of the API key that sent the message. Keys that are limited to chats don't see it."}
         callback_data: {type: string, description: "The `callback_data` of the request that sent the message."}
         reason: {type: string, description: "Why the content is missing, in words."}
     MessageOrigin:
@@ -10836,6 +10847,7 @@ components:
         expires_at: {type: string, format: date-time, description: The item's `expires_at`.}
         message_id: {type: [string, "null"], description: "The message's ID, or `null` if sending never began."}
         error: {$ref: "#/components/schemas/OutboxError", description: Why the item failed or expired.}
+        sent_by: {type: string, description: "The name of the API key that added the item. Keys that are limited to chats don't see it."}
     OutboxFailedState: {description: The final state of an item that failed or expired., type: string, enum: [failed, expired]}
     ChatHistoryPayload:
       description: The end of the phone's answer to a request for older messages.

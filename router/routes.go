@@ -29,7 +29,9 @@ import (
 func (r *Router) actions() []call.Action {
 	people, queued := contacts.Routes(r.api, r.contactStores), outbox.Routes(r.api, r.outboxConfig())
 	links := link.Routes(r.api, link.Config{Stores: r.linkStores, Keys: r.cfg.Keys, PublicURL: r.cfg.PublicURL})
-	bridge := chatwoot.Routes(r.api, chatwoot.Config{Stores: r.bridgeStores, Outbox: r.outboxConfig().Stores, KeyProblem: r.bridgeKeyProblem})
+	bridge := chatwoot.Routes(r.api, chatwoot.Config{
+		Stores: r.bridgeStores, Outbox: r.outboxConfig().Stores, KeyProblem: r.bridgeKeyProblem, KeyName: r.cfg.Keys.NameOf,
+	})
 	return slices.Concat(r.api.Routes(), people, queued, links, bridge, groups.Routes(r.api), channels.Routes(r.api),
 		chatstate.Routes(r.api),
 		profile.Routes(r.api), stories.Routes(r.api),

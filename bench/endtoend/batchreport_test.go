@@ -54,7 +54,7 @@ func TestBatchReportLeadsBackToItsSpreadsheet(t *testing.T) {
 				}
 			}
 		}
-		f.waitBody(f.c, "/outbox?format=csv", ",filename,phone,name,callback_data,sent_at\r\n", `,"a;=2+2;b",`)
+		f.waitBody(f.c, "/outbox?format=csv", ",filename,phone,name,callback_data,sent_at,sent_by\r\n", `,"a;=2+2;b",`)
 		f.waitBody(f.c, "/outbox/"+ids[0], `"phone":"`+ben+`","name":"Ben","callback_data":"a;=2+2;b","sent_at":"2`)
 
 		f.call("DELETE", "/contacts/"+ben+"/data", nil, http.StatusNoContent, nil)

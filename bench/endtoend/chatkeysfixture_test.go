@@ -46,9 +46,9 @@ func lidOf(number string) string { return server.LIDOf(number) + "@lid" }
 
 // startChatKeyFixture starts a private cluster, because the shared ones don't check keys. Its nodes may fetch private addresses, so that
 // only the key's limit keeps them from a test's server.
-func startChatKeyFixture(t *testing.T) *chatKeyFixture {
+func startChatKeyFixture(t *testing.T, flags ...string) *chatKeyFixture {
 	t.Helper()
-	base, operatorKey := startClusterWithKeys(t, 2, cluster.FilesPrivate, cluster.AllowPrivate)
+	base, operatorKey := startClusterWithKeys(t, 2, append(flags, cluster.FilesPrivate, cluster.AllowPrivate)...)
 	f := &chatKeyFixture{fixture: base, c: 51, own: cluster.NumberOf(51), operatorKey: operatorKey}
 	operator := f.Client()
 	operator.APIKey = operatorKey
@@ -82,7 +82,7 @@ func startChatKeyFixture(t *testing.T) *chatKeyFixture {
 
 	f.secrets = []string{
 		secretWord, f.eva[3:], server.LIDOf(f.eva), strings.TrimSuffix(f.closedGroup, "@g.us"),
-		string(secretPicture), sha256Hex(secretPicture), f.evaText, f.evaPicture, f.ownText, f.groupText, f.groupPicture,
+		string(secretPicture), sha256Hex(secretPicture), f.evaText, f.evaPicture, f.ownText, f.groupText, f.groupPicture, `"sent_by":"`,
 	}
 	f.useKey("assistant", []ownership.Cliente{f.c}, f.ana, f.openGroup)
 	return f

@@ -214,3 +214,10 @@ func TestEventsResumeAfterTheLastCompleteEvent(t *testing.T) {
 	requests.Store(1)
 	expectOutput(t, url, 0, `^\{"id":"evt_1".*\}\n$`, "events", "--json", "--after", "p0", "--count", "1")
 }
+
+func TestSummaryOfSentMessageNamesItsKey(t *testing.T) {
+	got := summarize("message.sent", []byte(`{"chat":"5491100000001@s.whatsapp.net","type":"text","text":"Hi","sent_by":"shop"}`))
+	if want := "to 5491100000001 by shop: Hi"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -99,6 +99,7 @@ func summarize(event string, payload json.RawMessage) string {
 		Caption string `json:"caption"`
 		AckName string `json:"ack_name"`
 		State   string `json:"state"`
+		SentBy  string `json:"sent_by"`
 	}
 	if json.Unmarshal(payload, &p) != nil {
 		return string(payload)
@@ -118,7 +119,11 @@ func summarize(event string, payload json.RawMessage) string {
 		}
 		return "from " + sender + ": " + content
 	case "message.sent":
-		return "to " + address.Short(p.Chat) + ": " + content
+		recipient := address.Short(p.Chat)
+		if p.SentBy != "" {
+			recipient += " by " + p.SentBy
+		}
+		return "to " + recipient + ": " + content
 	case "message.ack":
 		return p.ID + " " + p.AckName
 	case "session.status":

@@ -76,6 +76,6 @@ var serveDocs = map[string]valueDoc{
 
 	"--log-level":    {"LEVEL", "Minimum level to log: debug, info, warn or error.", ""},
 	"--log-format":   {"FORMAT", "Log format: text or json.", ""},
-	"--access-log":   {"", "Log every request, without its body, key, query string or phone numbers.", ""},
+	"--access-log":   {"", "Log every request, without its body, secrets, query string or phone numbers.", ""},
 	"--pprof-listen": {"HOST:PORT", "Loopback address for Go profiles at /debug/pprof/. It requires no key.", ""},
 }

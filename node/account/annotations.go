@@ -17,6 +17,8 @@ type Annotations struct {
 
 	// Origin is empty for OriginAPI. It isn't hashed, because it doesn't change what the recipient gets.
 	Origin Origin `json:"-"`
+	// SentBy is the name of the caller's API key, if there is one. It isn't hashed, so that a retry may use another key.
+	SentBy string `json:"-"`
 	// QueuedAsReply is the IsReply of the item that OutboxID names.
 	QueuedAsReply bool `json:"-"`
 	// VotedFor names the options of a vote. The vote itself is encrypted, so its event takes them from here.

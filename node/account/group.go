@@ -106,6 +106,7 @@ type (
 		People []string
 		Invite bool   // send an invitation to people who can't be added
 		APIKey string // for queued invitations; see OutboxRequest
+		SentBy string // for invitations; see Annotations
 		// IsCommunity creates a community, which takes only a subject and a description. Community is the JID of an existing community in
 		// which to create the group. People can be empty with either.
 		IsCommunity bool
@@ -131,6 +132,7 @@ type (
 		People     []string
 		Invite     bool
 		APIKey     string // for queued invitations; see OutboxRequest
+		SentBy     string // for invitations; see Annotations
 
 		Results  []MemberResult // in the order of People
 		Replayed bool           // the results are those of an earlier request with the same key, which wasn't run again

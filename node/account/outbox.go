@@ -91,7 +91,8 @@ type OutboxItem struct {
 	To         string // the recipient as the caller wrote it
 	Chat       string // see address.Chat.OutboxKey
 	Tag        string
-	IsReply    bool // a person or a help desk answers a recent message, so the item goes first and ignores the sending hours
+	SentBy     string // see Annotations
+	IsReply    bool   // a person or a help desk answers a recent message, so the item goes first and ignores the sending hours
 	CreatedAt  time.Time
 	SendAt     time.Time
 	ExpiresAt  time.Time

@@ -78,6 +78,7 @@ func (t *turn) deliver(ctx context.Context, item *account.DueItem) error {
 	send.Key, send.OutboxID = account.OutboxKeyPrefix+item.ID, item.ID
 	send.Origin = cmp.Or(send.Origin, account.OriginOutbox)
 	send.Tag = item.Tag
+	send.SentBy = item.SentBy
 	send.QueuedAsReply = item.IsReply
 	release, err := t.loadUploads(ctx, &send.Message)
 	if err != nil {

@@ -35,8 +35,9 @@ type Message struct {
 	Offline  bool       `json:"offline"`           // delivered late, because the account was offline
 	History  bool       `json:"history,omitempty"` // imported from the phone's old chats, at linking or on request
 	account.Annotations
-	Origin account.Origin  `json:"origin,omitempty"` // set whenever Source is
-	Choice *account.Choice `json:"choice,omitempty"` // the option that the sender tapped, or that the text names
+	Origin account.Origin  `json:"origin,omitempty"`  // set whenever Source is
+	SentBy string          `json:"sent_by,omitempty"` // the name of the API key
+	Choice *account.Choice `json:"choice,omitempty"`  // the option that the sender tapped, or that the text names
 
 	Broadcast  bool        `json:"broadcast,omitempty"`   // one recipient's copy of the account's message to a broadcast list
 	HistoryAck account.Ack `json:"history_ack,omitempty"` // the delivery status of the account's message when it was imported

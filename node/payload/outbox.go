@@ -18,8 +18,9 @@ func OutboxFailed(item *account.OutboxItem) []byte {
 		ExpiresAt string              `json:"expires_at"`
 		MessageID *string             `json:"message_id"`
 		Error     failure             `json:"error"`
+		SentBy    string              `json:"sent_by,omitempty"`
 	}{
 		item.ID, item.State, item.To, item.Chat, textOrNil(item.Tag), Time(item.SendAt), Time(item.ExpiresAt), textOrNil(item.MessageID),
-		failure(item.Error),
+		failure(item.Error), item.SentBy,
 	})
 }

@@ -29,6 +29,7 @@ func Sent(
 	p.Source = SourceAPI
 	p.Annotations = annotations
 	p.Origin = cmp.Or(annotations.Origin, account.OriginAPI)
+	p.SentBy = annotations.SentBy
 
 	switch {
 	case event == "":

@@ -90,6 +90,7 @@ func ParseMessage(
 func (h *Handler) send(ctx context.Context, req *call.Request, s account.Session, m account.Message) call.Response {
 	wait, _ := strconv.Atoi(req.Arg(call.Wait)) // seconds; already validated
 	m.BodyHash = HashOf(&m)
+	m.SentBy = req.KeyName()
 	if m.File != nil && req.Arg(call.Unconverted) != "" {
 		m.File.Convert = new(false)
 	}

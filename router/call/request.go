@@ -143,10 +143,20 @@ func (req *Request) ForwardScope() {
 	}
 }
 
-// KeyName returns the name of the caller's key, or "" if no key was required.
+// keyNameArg is the argument that tells the owner the name of the caller's key. Only nodes set it.
+const keyNameArg = "key_name"
+
+// ForwardKeyName records the name of the caller's key in the arguments, because the Grant is not forwarded.
+func (req *Request) ForwardKeyName() {
+	if req.Grant != nil {
+		req.Set(keyNameArg, req.Grant.Name)
+	}
+}
+
+// KeyName returns the name of the caller's key, or "" if no key was required. It also works on the owner, after ForwardKeyName.
 func (req *Request) KeyName() string {
 	if req.Grant == nil {
-		return ""
+		return req.Arg(keyNameArg)
 	}
 	return req.Grant.Name
 }

@@ -42,9 +42,21 @@ func (g *Grant) Tenant() string {
 
 // TenantOf returns Grant.Tenant of the key that Grant.Reference returned ref for, or "" if this node doesn't have that key in memory. f may
 // be nil.
-func (f *File) TenantOf(ref string) string {
+func (f *File) TenantOf(ref string) string { return f.grantOf(ref).Tenant() }
+
+// NameOf is like TenantOf, but returns the key's name. The reference to a key of the cluster has the name, so any node knows it.
+func (f *File) NameOf(ref string) (name string) {
+	if g := f.grantOf(ref); g != nil {
+		return g.Name
+	}
+	_, _ = fmt.Sscanf(ref, clusterFormat, &name, new(int64), new(int64)) // any other reference leaves name empty
+	return name
+}
+
+// grantOf returns the key in memory that ref refers to, or nil.
+func (f *File) grantOf(ref string) *Grant {
 	if f == nil || ref == "" {
-		return ""
+		return nil
 	}
 	grants := *f.shared.Load()
 	if strings.HasPrefix(ref, filePrefix) {
@@ -52,10 +64,10 @@ func (f *File) TenantOf(ref string) string {
 	}
 	for _, g := range grants {
 		if g.Reference() == ref {
-			return g.Tenant()
+			return g
 		}
 	}
-	return ""
+	return nil
 }
 
 // clusterReference returns the reference to a key of the cluster. The creation time tells it apart from later keys with the same name.

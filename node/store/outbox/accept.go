@@ -118,10 +118,10 @@ func (s *Store) insert(
 
 	sendAt := database.Micros(item.SendAt)
 	n, err := database.RowsAffected(s.db.Exec(ctx, `INSERT INTO outbox_items (cliente, id, key, body_hash, state,
-		recipient, chat, tag, phone, api_key, created_at, send_at, expires_at, deadline, message, reply, paused)
-		VALUES ($1, $2, $3, $4, 'queued', $5, $6, $7, $8, $9, $10, $11, $12, $12, $13, $14, $15) ON CONFLICT (cliente, key) DO NOTHING`,
+		recipient, chat, tag, phone, api_key, created_at, send_at, expires_at, deadline, message, reply, paused, sent_by)
+		VALUES ($1, $2, $3, $4, 'queued', $5, $6, $7, $8, $9, $10, $11, $12, $12, $13, $14, $15, $16) ON CONFLICT (cliente, key) DO NOTHING`,
 		q.cliente, item.ID, r.Message.Key, r.Message.BodyHash[:], item.To, item.Chat, item.Tag, phone, r.APIKey, q.now, sendAt,
-		database.Micros(item.ExpiresAt), message, item.IsReply, paused))
+		database.Micros(item.ExpiresAt), message, item.IsReply, paused, item.SentBy))
 	if err != nil || n == 0 {
 		return item, cmp.Or[error](err, rejection{errKeyTaken})
 	}
@@ -151,7 +151,7 @@ func newItem(q lockedQueue, r *account.OutboxRequest) (account.OutboxItem, error
 	now := database.FromMicros(q.now)
 	item := account.OutboxItem{
 		ID: fmt.Sprintf("out_%d_%013x", q.cliente, q.version), State: account.OutboxQueued, To: r.Message.To, Chat: r.Chat, Tag: r.Tag,
-		CreatedAt: now, SendAt: cmp.Or(database.FromMicros(database.Micros(r.SendAt)), now), IsReply: r.IsReply,
+		CreatedAt: now, SendAt: cmp.Or(database.FromMicros(database.Micros(r.SendAt)), now), IsReply: r.IsReply, SentBy: r.Message.SentBy,
 	}
 	item.ExpiresAt = cmp.Or(r.ExpiresAt.UTC().Truncate(time.Microsecond), item.SendAt.Add(account.DefaultOutboxTTL))
 	if !item.ExpiresAt.After(item.SendAt) || !item.ExpiresAt.After(now) {

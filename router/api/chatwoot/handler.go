@@ -50,6 +50,8 @@ type Config struct {
 	Outbox func() outbox.Stores
 	// KeyProblem returns why a bridge's API key no longer lets it send, or "".
 	KeyProblem func(ctx context.Context, bridge *account.Chatwoot) (string, error)
+	// KeyName returns the name of the key that account.Chatwoot.APIKey refers to.
+	KeyName func(ref string) string
 }
 
 const (

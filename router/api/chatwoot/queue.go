@@ -86,6 +86,7 @@ func (c *callback) tryQueue(ctx context.Context, failed []account.ChatwootMessag
 func (c *callback) newRequest(m account.Message, purpose string, part int) account.OutboxRequest {
 	m.Key = fmt.Sprintf("chatwoot %s %d %s part %d", c.webhook.ID, c.ID, purpose, part)
 	m.BodyHash = sha256.Sum256([]byte(m.Key))
+	m.SentBy = c.cfg.KeyName(c.webhook.Chatwoot.APIKey)
 	m.Origin = account.OriginAutomatic
 	if c.Type == "outgoing" && c.Sender.Type == "user" {
 		m.Origin = account.OriginPerson

@@ -32,6 +32,7 @@ func (h *handler) CreateGroup(ctx context.Context, req *call.Request, s account.
 	}
 	create.BodyHash = hashOfRequest(hashed)
 	create.APIKey = req.Grant.Reference()
+	create.SentBy = req.KeyName()
 	resp, ok := h.api.Do(ctx, req, s, &create)
 	if ok {
 		resp = call.JSON(http.StatusCreated, struct {
@@ -71,6 +72,7 @@ func (h *handler) ChangeMembers(ctx context.Context, req *call.Request, s accoun
 	}
 	change.BodyHash = hashOfRequest([]any{change.Action, change.ID, change.People, change.Invite})
 	change.APIKey = req.Grant.Reference()
+	change.SentBy = req.KeyName()
 	resp := h.results(ctx, req, s, &r, &change, &change.Results)
 	resp.Replayed = change.Replayed
 	return api.WithReport(req, resp)

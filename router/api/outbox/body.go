@@ -36,6 +36,7 @@ type itemBody struct {
 	Name         *string      `json:"name"`
 	CallbackData *string      `json:"callback_data"`
 	SentAt       *string      `json:"sent_at"`
+	SentBy       *string      `json:"sent_by"` // also null for a key that is limited to chats
 
 	Warning string `json:"warning,omitempty"` // only in the response to POST /outbox
 }
@@ -69,12 +70,13 @@ func (h *handler) logIncomplete(req *call.Request, err error) {
 
 // renderer renders the items of one response. It reads the account's state and settings at most once, and only for an item that is due.
 type renderer struct {
-	cliente  ownership.Cliente
-	canRead  bool
-	now      time.Time
-	canSend  func(ctx context.Context, c ownership.Cliente) (bool, error)
-	settings api.SettingsStore
-	reports  Reports
+	cliente   ownership.Cliente
+	canRead   bool
+	isLimited bool // the key is limited to chats
+	now       time.Time
+	canSend   func(ctx context.Context, c ownership.Cliente) (bool, error)
+	settings  api.SettingsStore
+	reports   Reports
 
 	shared    *account.WaitReason // what all due items wait for; nil until it has been read
 	isAtLimit *bool               // whether the limit on new chats is reached; nil until it has been read
@@ -82,7 +84,7 @@ type renderer struct {
 
 func (h *handler) newRenderer(req *call.Request, stores Stores) *renderer {
 	return &renderer{
-		cliente: req.Cliente, canRead: req.HasScope(keys.Read), now: time.Now(),
+		cliente: req.Cliente, canRead: req.HasScope(keys.Read), isLimited: req.Chats != nil, now: time.Now(),
 		canSend: h.CanSend, settings: stores.Settings, reports: stores.Reports,
 	}
 }
@@ -114,6 +116,9 @@ func (r *renderer) render(ctx context.Context, item *batches.Item) (itemBody, er
 	body.Name = rest.OrNull(item.Recipient.Name)
 	body.CallbackData = rest.OrNull(item.Content.CallbackData)
 	body.SentAt = rest.TimeOrNull(item.SentAt)
+	if !r.isLimited {
+		body.SentBy = rest.OrNull(item.SentBy)
+	}
 	return body, err
 }
 

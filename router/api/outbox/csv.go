@@ -34,7 +34,7 @@ var separators = map[string]string{"": ",", "comma": ",", "semicolon": ";"}
 // csvColumns names the cells that csvRow returns. Callers rely on their positions, so new ones go at the end.
 var csvColumns = []string{
 	"id", "to", "tag", "state", "waiting_for", "ack_name", "answered_at", "opted_out_at", "error_code", "error_message",
-	"created_at", "send_at", "expires_at", "message_id", "type", "text", "filename", "phone", "name", "callback_data", "sent_at",
+	"created_at", "send_at", "expires_at", "message_id", "type", "text", "filename", "phone", "name", "callback_data", "sent_at", "sent_by",
 }
 
 func csvRow(item *itemBody) []string {
@@ -46,6 +46,7 @@ func csvRow(item *itemBody) []string {
 		item.CreatedAt, item.SendAt, item.ExpiresAt, asText(orEmpty(item.MessageID)),
 		content.Type, asText(orEmpty(cmp.Or(content.Text, content.Caption))), asText(orEmpty(content.Filename)),
 		asText(orEmpty(item.Phone)), asUntrustedText(orEmpty(item.Name)), asText(orEmpty(item.CallbackData)), orEmpty(item.SentAt),
+		asText(orEmpty(item.SentBy)),
 	}
 }
 

@@ -68,6 +68,7 @@ func parseRequest(req *call.Request) (r account.OutboxRequest, ignored []string,
 		hashed.Preview = &hashedPreview{p.URL, p.Title, p.Description, p.Image}
 	}
 	r.Message.Key, r.Message.BodyHash, r.APIKey = req.Key, hashed.sum(), req.Grant.Reference()
+	r.Message.SentBy = req.KeyName()
 	r.Message.To = phonenumber.TrimFraction(r.Message.To) // the item shows its recipient
 	if req.Key == "" {                                    // unlike POST /send, the outbox never takes an identical body for a retry
 		r.Message.Key = autokey.NewKey()

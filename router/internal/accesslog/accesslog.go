@@ -62,10 +62,15 @@ func (l *Log) Record(req *call.Request, from Source, method []byte, status int, 
 	if method != nil {
 		verb = knownMethod(method)
 	}
+	var sentBy slog.Attr // handlers omit an empty one
+	if name := req.KeyName(); name != "" {
+		sentBy = slog.String("sent_by", name)
+	}
+
 	l.log.LogAttrs(context.Background(), level, "request",
 		slog.String("request_id", req.RequestID), slog.String("method", verb), slog.String("route", route),
 		slog.Int64("cliente", int64(req.Cliente)), slog.Int("status", status),
-		slog.Float64("duration_ms", float64(took.Microseconds())/1000), slog.String("source", string(from)))
+		slog.Float64("duration_ms", float64(took.Microseconds())/1000), slog.String("source", string(from)), sentBy)
 }
 
 // knownMethod returns a standard method as it is, and "OTHER" for any other text that a caller sent in its place.

@@ -11,6 +11,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"regexp"
 	"slices"
 	"time"
 
@@ -54,8 +55,19 @@ func (g *Guard) Serve(ctx context.Context, req *call.Request) call.Response {
 	if r.serve != nil {
 		return r.serve(g, req)
 	}
-	return g.Next(req)
+
+	resp := g.Next(req)
+	if resp.Type == "" { // JSON
+		resp.Body = withoutKeyNames(resp.Body)
+	}
+	return resp
 }
+
+// sentByField matches the field sent_by of a message, which is never its first. It can't match inside a text, whose quotes are escaped.
+var sentByField = regexp.MustCompile(`,"sent_by":"[\w.-]*"`)
+
+// withoutKeyNames removes sent_by from the messages in a JSON text. The name of another key may reveal whom that key writes to.
+func withoutKeyNames(text []byte) []byte { return sentByField.ReplaceAll(text, nil) }
 
 // addresses returns, sorted, all JIDs under which an account may know a key's chats. They aren't stored with the key, because an account
 // learns a person's other address at any time, and each account knows different ones.

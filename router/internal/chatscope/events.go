@@ -106,7 +106,7 @@ func (f *eventFilter) appendBlock(out, block []byte) ([]byte, error) {
 	if id != nil {
 		f.unsentID = ""
 	}
-	return append(append(out, block...), endOfBlock...), nil
+	return append(append(out, withoutKeyNames(block)...), endOfBlock...), nil
 }
 
 // appendKeepAlive appends a comment. It advances the client's position past hidden events, or that position would expire with them.

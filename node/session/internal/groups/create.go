@@ -49,7 +49,7 @@ func (s *Service) createGroup(ctx context.Context, c *account.CreateGroup, reque
 	if err != nil || !c.Invite {
 		return err
 	}
-	return s.invite(ctx, request.Key, c.APIKey, c.Group, c.Results)
+	return s.invite(ctx, request.Key, c.APIKey, c.SentBy, c.Group, c.Results)
 }
 
 // create asks WhatsApp to create the group, and stores its JID.

@@ -39,7 +39,7 @@ func itemKey(m account.Message) string { return fmt.Sprintf("invite %x", sha256.
 // invite invites each person who can't be added directly. A person gets one invitation per request, however often it is repeated. An
 // invitation that can't leave in time goes to the outbox, and one that can never be sent is left without an ID. After an error, the caller
 // must repeat the request.
-func (s *Service) invite(ctx context.Context, key, apiKey string, group account.Group, results []account.MemberResult) error {
+func (s *Service) invite(ctx context.Context, key, apiKey, sentBy string, group account.Group, results []account.MemberResult) error {
 	var throttled error // WhatsApp's rate limit, which would reject the remaining invitations too
 	for _, r := range results {
 		if r.Invite == nil {
@@ -47,6 +47,7 @@ func (s *Service) invite(ctx context.Context, key, apiKey string, group account.
 		}
 		m := newInvitation(key, group.ID, r.PersonID)
 		m.Invitation = &account.Invitation{Group: group.ID, Subject: group.Subject, Code: r.Invite.Code, Expires: r.Invite.Expires}
+		m.SentBy = sentBy
 
 		earlier, err := s.findInvitation(ctx, m)
 		if err != nil {

@@ -55,7 +55,7 @@ func (s *Service) changeAndInvite(ctx context.Context, c *account.ChangeMembers,
 	if !c.Invite {
 		return nil
 	}
-	return s.invite(ctx, request.Key, c.APIKey, group, c.Results)
+	return s.invite(ctx, request.Key, c.APIKey, c.SentBy, group, c.Results)
 }
 
 // replayMembers responds to a repeated request with the current state of each person. It doesn't add people who have

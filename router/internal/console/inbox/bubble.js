@@ -65,6 +65,7 @@ export function Bubble(props) {
         <${Content} ...${props} />
         <p class="inbox-meta">
           ${m.origin && html`<span class="inbox-origin">${origins[m.origin] ?? m.origin} ·</span>`}
+          ${m.sent_by && html`<span class="inbox-key truncate" title=${m.sent_by}>${m.sent_by}</span> ·`}
           ${m.edited && !m.revoked && html`<span title=${formatExact(m.edited.timestamp)}>${t("Edited")}</span>`}
           <time datetime=${m.timestamp} title=${formatExact(m.timestamp)}>${formatClock(m.timestamp)}</time>
           <${DeliveryMark} message=${m} />

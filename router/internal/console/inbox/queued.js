@@ -23,6 +23,7 @@ export function ItemBubble({item, onCancel}) {
         ${!item.content && html`<p class="inbox-note">${t("This message is no longer stored.")}</p>`}
         <p class="inbox-meta">
           <span>${t("Outbox|origin")} ·</span>
+          ${item.sent_by && html`<span class="inbox-key truncate" title=${item.sent_by}>${item.sent_by}</span> ·`}
           <time datetime=${item.send_at} title=${formatExact(item.send_at)}>${formatTime(item.send_at)}</time>
           <${Icon} name=${failed ? "alert" : "clock"} />
         </p>

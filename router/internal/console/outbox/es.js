@@ -33,6 +33,7 @@ export default {
   "It can add texts. Listing them needs the read scope.": "Puede agregar textos. Para verlos necesita el permiso read.",
   "Keep it": "Conservarlo",
   "Keep them": "Conservarlos",
+  "Key: {name}": "Clave: {name}",
   "Message": "Mensaje",
   "Message canceled.": "Mensaje cancelado.",
   "Messages canceled: {n}": "Mensajes cancelados: {n}",

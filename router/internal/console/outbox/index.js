@@ -64,7 +64,9 @@ function Items({me, cliente, query, version, schedule}) {
       <a href=${href("accounts", cliente, "inbox", addressOf(item))}><strong>${formatPhone(item.phone ?? item.to)}</strong></a>
       ${item.name && html`<div class="outbox-name"><bdi>${item.name}</bdi></div>`}
       ${item.content && html`<small class="outbox-content" dir="auto">${summaryOf(item.content)}</small>`}`},
-    {title: t("Status"), class: "outbox-status", cell: item => html`<${Status} item=${item} />`},
+    {title: t("Status"), class: "outbox-status", cell: item => html`
+      <${Status} item=${item} />
+      ${item.sent_by && html`<div class="muted break"><small>${t("Key: {name}", {name: item.sent_by})}</small></div>`}`},
     {title: t("Tag"), cell: item => item.tag && html`<button type="button" class="badge outbox-tag" title=${t("Show only this tag")}
       onClick=${() => setTyped(item.tag ?? "")}><span class="truncate">${item.tag}</span></button>`},
     {title: t("Due"), class: "nowrap", cell: item => html`<${Time} value=${item.send_at} format=${formatTime} />`},
