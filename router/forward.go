@@ -20,7 +20,7 @@ import (
 func (r *Router) forward(req *call.Request, address string) (resp call.Response, result outcome) {
 	req.ForwardScope()
 	req.ForwardTenant()
-	req.ForwardKeyName()
+	req.ForwardKey()
 	var err error
 	switch {
 	case req.Action.Flags&call.Streaming != 0:

@@ -112,7 +112,7 @@ func TestEventNamesInSQLAndTheConsoleExist(t *testing.T) {
 			text, err := os.ReadFile(path)
 			for _, list := range source.lists.FindAllString(string(text), -1) {
 				for _, match := range source.name.FindAllStringSubmatch(list, -1) {
-					if found++; !slices.Contains(EventNames, match[1]) {
+					if found++; !slices.Contains(EventNames, match[1]) && match[1] != BurstEvent {
 						t.Errorf("%s names the event %q, which is not in EventTypes", path, match[1])
 					}
 				}

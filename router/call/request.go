@@ -7,6 +7,7 @@
 package call
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -143,17 +144,26 @@ func (req *Request) ForwardScope() {
 	}
 }
 
-// keyNameArg is the argument that tells the owner the name of the caller's key. Only nodes set it.
-const keyNameArg = "key_name"
+// These arguments tell the owner about the caller's key. Only nodes set them.
+const (
+	keyNameArg      = "key_name"
+	keyReferenceArg = "key_reference"
+)
 
-// ForwardKeyName records the name of the caller's key in the arguments, because the Grant is not forwarded.
-func (req *Request) ForwardKeyName() {
+// ForwardKey identifies the caller's key in the arguments, because the Grant is not forwarded.
+func (req *Request) ForwardKey() {
 	if req.Grant != nil {
 		req.Set(keyNameArg, req.Grant.Name)
+		req.Set(keyReferenceArg, req.Grant.Reference())
 	}
 }
 
-// KeyName returns the name of the caller's key, or "" if no key was required. It also works on the owner, after ForwardKeyName.
+// KeyReference is like KeyName, but returns keys.Grant.Reference.
+func (req *Request) KeyReference() string {
+	return cmp.Or(req.Grant.Reference(), req.Arg(keyReferenceArg))
+}
+
+// KeyName returns the name of the caller's key, or "" if no key was required. It also works on the owner, after ForwardKey.
 func (req *Request) KeyName() string {
 	if req.Grant == nil {
 		return req.Arg(keyNameArg)

@@ -31,7 +31,7 @@ func (h *handler) CreateGroup(ctx context.Context, req *call.Request, s account.
 		hashed = append(hashed, create.IsCommunity, create.Community)
 	}
 	create.BodyHash = hashOfRequest(hashed)
-	create.APIKey = req.Grant.Reference()
+	create.APIKey = req.KeyReference()
 	create.SentBy = req.KeyName()
 	resp, ok := h.api.Do(ctx, req, s, &create)
 	if ok {
@@ -71,7 +71,7 @@ func (h *handler) ChangeMembers(ctx context.Context, req *call.Request, s accoun
 		r.Fail("invite requires the action add")
 	}
 	change.BodyHash = hashOfRequest([]any{change.Action, change.ID, change.People, change.Invite})
-	change.APIKey = req.Grant.Reference()
+	change.APIKey = req.KeyReference()
 	change.SentBy = req.KeyName()
 	resp := h.results(ctx, req, s, &r, &change, &change.Results)
 	resp.Replayed = change.Replayed
