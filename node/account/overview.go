@@ -35,7 +35,7 @@ type Overview struct {
 	Messages []HourlyCounts // OverviewHours entries, oldest first
 
 	Unlinked, Restricted, Offline, StuckOutboxes Sample[Problem]
-	FailingWebhooks                              Sample[Webhook]
+	FailingWebhooks, MissedEvents                Sample[Webhook]
 
 	PausedOutboxes, ExpiringBatches Sample[OutboxProblem]
 	FailedMessages                  Sample[Failures]

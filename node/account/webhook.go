@@ -50,10 +50,26 @@ type Webhook struct {
 	FailingSince time.Time `json:"-"` // zero if the endpoint accepted the last event
 	LastError    string    `json:"-"` // why delivery is failing
 	Waiting      int       `json:"-"` // undelivered events; an estimate above 10,000
-	Dead         int       `json:"-"` // dead letters, capped at 10,000
+	Undelivered  `json:"-"`
 
 	// Damaged means that the stored configuration can't be read. The webhook is then disabled, and Reason has the cause.
 	Damaged bool `json:"-"`
+}
+
+// Undelivered describes the events that a webhook's endpoint has rejected or missed, even if it accepts all others.
+type Undelivered struct {
+	Retrying    int             // deliveries that have failed more than once and are still retried, capped at 10,000
+	Dead        int             // dead letters, capped at 10,000
+	LastFailure DeliveryFailure // the latest of those; zero if there are none
+
+	Expired   int64     // events that the retention has deleted before their delivery
+	ExpiredAt time.Time // when that last happened
+}
+
+// DeliveryFailure says which kind of event has failed for which account, and why.
+type DeliveryFailure struct {
+	Cliente       int64
+	Event, Reason string
 }
 
 // StartPoint selects the first event that a new webhook receives. The zero value selects the events after its creation.

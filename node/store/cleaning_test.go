@@ -36,6 +36,7 @@ func TestPeriodicStatementsReadLittleOfALargeCluster(t *testing.T) {
 		INSERT INTO states (cliente, incarnation, snapshot) SELECT cliente, 'i', '{}' FROM clientes;
 		INSERT INTO webhooks (id, cliente, active, config) SELECT cliente, cliente, true, '{}' FROM clientes;
 		INSERT INTO webhook_cursors (cliente, webhook, sequence) SELECT cliente, cliente, 1 FROM clientes;
+		INSERT INTO expired (cliente, sequence) SELECT cliente, 0 FROM clientes;
 		INSERT INTO events (cliente, sequence, id, event, happened_at, payload, node, generation, revision, created_at)
 		SELECT cliente, 1, 'evt', 'message', 1, '{}', 'n1', 1, 1, 1000 + cliente FROM clientes;
 		INSERT INTO sends (cliente, key, message_id, body_hash, sent_at, created_at, done)
@@ -50,6 +51,7 @@ func TestPeriodicStatementsReadLittleOfALargeCluster(t *testing.T) {
 		{"purge.pruneSendsSQL", "1000000, 500, 0"},
 		{"purge.trimEventsSQL", "1000000, 500"},
 		{"admin.Accounts.NotRunning#1", ""},
+		{"webhooks.undeliveredSQL", "'{1,2,3}'"},
 		{"admin.backlogSQL", "'{1,2,3}'"},
 		{"admin.accountsSQL", "9000, 0, 500"},
 	} {

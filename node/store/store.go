@@ -148,7 +148,6 @@ func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.
 		Devices:     device.NewStore(db),
 		Outbox:      outbox.NewStore(db),
 		Links:       links.NewStore(db),
-		Pruner:      purge.NewPruner(db),
 		Webhooks:    webhooks.NewStore(db, keyring),
 		Deliveries:  webhooks.NewDeliveries(db),
 		Keys:        admin.NewKeys(db),
@@ -163,6 +162,7 @@ func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.
 	s.Bridges = bridges.NewStore(db, s.Outbox)
 	s.BotPauses = botpauses.NewStore(db, s.Contacts)
 	s.Eraser = purge.NewEraser(db, s.Contacts, s.Settings, s.Events)
+	s.Pruner = purge.NewPruner(db, s.Webhooks.CountExpired)
 	s.Accounts = admin.NewAccounts(db, s.Webhooks)
 	s.Counters, s.Nodes, s.Problems = overview.NewCounters(db), overview.NewNodes(db), overview.NewProblems(db)
 	s.Exporter = dump.NewExporter(db, keyring, s.Contacts)

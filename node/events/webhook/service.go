@@ -116,7 +116,8 @@ func (s *Service) Change(
 		}
 		return validateSize(w, &previous) // a concurrent change may have enlarged another field
 	})
-	changed.Waiting, changed.Dead = w.Waiting, w.Dead
+	changed.Waiting = w.Waiting
+	changed.Undelivered = w.Undelivered
 	return changed, err
 }
 
@@ -144,7 +145,8 @@ func (s *Service) Rotate(ctx context.Context, c ownership.Cliente, id string) (a
 		w.Secret = secret
 		return nil
 	})
-	w.Waiting, w.Dead = old.Waiting, old.Dead
+	w.Waiting = old.Waiting
+	w.Undelivered = old.Undelivered
 	return w, err
 }
 

@@ -29,13 +29,22 @@ func (c *AgeCursor) Delete(ctx context.Context, db *Client, statement string, cu
 	} else {
 		err = db.DoTxn(ctx, nil, run) // the statement may be split up
 	}
-	switch {
-	case err != nil:
+	if err != nil {
 		return 0, err
-	case len(times) < limit:
+	}
+
+	c.Advance(times, limit)
+	return int64(len(times)), nil
+}
+
+// From returns the time at which the next batch starts.
+func (c *AgeCursor) From() int64 { return c.from.Load() }
+
+// Advance moves the cursor past a batch that has deleted rows with these times.
+func (c *AgeCursor) Advance(times []int64, limit int) {
+	if len(times) < limit {
 		c.from.Store(0)
-	default:
+	} else {
 		c.from.Store(slices.Max(times))
 	}
-	return int64(len(times)), nil
 }

@@ -35,10 +35,13 @@ var (
 type Pruner struct {
 	db                   *database.Client
 	events, sends, files database.AgeCursor
+	onExpiry             func(context.Context, []ExpiredEvent) error
 }
 
-// NewPruner returns a Pruner for db.
-func NewPruner(db *database.Client) *Pruner { return &Pruner{db: db} }
+// NewPruner returns a Pruner for db. It calls onExpiry in each transaction that deletes events, so every event is reported exactly once.
+func NewPruner(db *database.Client, onExpiry func(context.Context, []ExpiredEvent) error) *Pruner {
+	return &Pruner{db: db, onExpiry: onExpiry}
+}
 
 // DeleteDeadLetters deletes at most limit dead letters of a webhook, and returns how many. It returns errors untranslated.
 func DeleteDeadLetters(ctx context.Context, db *database.Client, webhook string, limit int64) (int64, error) {
@@ -105,19 +108,6 @@ func (p *Pruner) PruneHeartbeats(ctx context.Context, age time.Duration) (int64,
 		return 0, p.db.WrapError(err)
 	}
 	n, err := result.RowsAffected()
-	return n, p.db.WrapError(err)
-}
-
-// PruneEvents deletes at most limit events that were stored longer ago than age, by the database's clock, whether they
-// were delivered or not. Sequence numbers aren't reused.
-func (p *Pruner) PruneEvents(ctx context.Context, age time.Duration, limit int) (int64, error) {
-	return p.pruneOldest(ctx, &p.events, pruneEventsSQL, age, limit)
-}
-
-// TrimEvents deletes at most limit events from the longest of the logs that have grown most recently, if that log spans more than
-// maxLength sequence numbers.
-func (p *Pruner) TrimEvents(ctx context.Context, maxLength int64, limit int) (int64, error) {
-	n, err := database.RowsAffected(p.db.Exec(ctx, trimEventsSQL, maxLength, limit))
 	return n, p.db.WrapError(err)
 }
 

@@ -183,6 +183,8 @@ var exemptWrites = map[string]int{
 	"purge.pruneTextsSQL":                1,
 	"purge.trimEventsSQL":                1,
 	"purge.trimPreKeysSQL":               1,
+	"webhooks.addExpiredSQL":             1,
+	"webhooks.deleteExpiredSQL":          1,
 
 	// These delete rows whose device or webhook is gone.
 	"purge.DeleteDeviceBatch":   2,

@@ -216,14 +216,14 @@ func (s *Store) ReportWebhook(ctx context.Context, id string, since time.Time, r
 	return s.db.WrapError(err)
 }
 
-// CountWebhooks sets Waiting and Dead of each webhook. Waiting is exact while the webhook's cursors are at most
+// CountWebhooks sets Waiting and Undelivered of each webhook. Waiting is exact while the webhook's cursors are at most
 // MaxCount events behind. Beyond that, it is extrapolated from the share of the next events that the webhook subscribes
 // to.
 func (s *Store) CountWebhooks(ctx context.Context, webhooks []account.Webhook) error {
 	for i := range webhooks {
 		w := &webhooks[i]
 		var logs, behind, sampled, matching int
-		err := s.db.QueryRow(ctx, measureWebhookSQL, w.ID, w.Cliente, MaxCount).Scan(&logs, &behind, &w.Waiting, &w.Dead)
+		err := s.db.QueryRow(ctx, measureWebhookSQL, w.ID, w.Cliente, MaxCount).Scan(&logs, &behind, &w.Waiting)
 		if err == nil && behind > 0 {
 			perLog := MaxCount
 			if behind > MaxCount {
@@ -240,7 +240,7 @@ func (s *Store) CountWebhooks(ctx context.Context, webhooks []account.Webhook) e
 		}
 		w.Waiting += matching
 	}
-	return nil
+	return s.countFailures(ctx, webhooks)
 }
 
 // DeleteWebhook deletes a webhook with its cursors, or returns account.ErrNoWebhook if there is none. Its dead letters

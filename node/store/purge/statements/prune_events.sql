@@ -1,4 +1,4 @@
--- Deletes up to $2 events stored from $3 until before $1, oldest first, and returns their times. It records their highest sequence
+-- Deletes up to $2 events stored from $3 until before $1, oldest first, and returns them. It records their highest sequence
 -- numbers, so that those aren't reused.
 --
 -- The subqueries hide their values from the planner. It would search the index for its first live entry to estimate the bounds, and
@@ -10,4 +10,5 @@ WITH old AS MATERIALIZED (
 	INSERT INTO expired (cliente, sequence) SELECT cliente, MAX(sequence) FROM old WHERE true GROUP BY cliente
 	ON CONFLICT (cliente) DO UPDATE SET sequence = excluded.sequence WHERE expired.sequence < excluded.sequence
 )
-DELETE FROM events WHERE (cliente, sequence) IN (SELECT cliente, sequence FROM old) RETURNING created_at
+DELETE FROM events WHERE (cliente, sequence) IN (SELECT cliente, sequence FROM old)
+RETURNING cliente, sequence, event, length(id) >= 36, created_at

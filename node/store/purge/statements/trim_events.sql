@@ -1,5 +1,5 @@
 -- Deletes up to $2 of the oldest events of the longest log that is growing, if that log spans more than $1 sequence numbers. It records
--- their highest sequence number.
+-- their highest sequence number, and returns them.
 --
 -- A log is growing if it has one of the latest 5,000 events, so the cost doesn't depend on the number of accounts. The faster a log grows,
 -- the more often it is among them. The deletion handles a single account so that the index is used, whatever the table statistics say.
@@ -19,3 +19,4 @@ WITH growing AS MATERIALIZED (
 	ON CONFLICT (cliente) DO UPDATE SET sequence = excluded.sequence WHERE expired.sequence < excluded.sequence
 )
 DELETE FROM events WHERE (cliente, sequence) IN (SELECT cliente, sequence FROM old)
+RETURNING cliente, sequence, event, length(id) >= 36, created_at

@@ -1,7 +1,7 @@
 -- Measures the backlog of webhook $1 of account $2 (0: all accounts). It returns how many logs have events after their
--- cursor, the number of those events as estimated by sequence number, and how many of the latest $3 dead letters are
--- and aren't being retried. The accounts are selected as a range, so that the index finds a single one.
-SELECT lag.logs, lag.events, letters.retried, letters.dead
+-- cursor, the number of those events as estimated by sequence number, and how many of the latest $3 deliveries are
+-- pending. The accounts are selected as a range, so that the index finds a single one.
+SELECT lag.logs, lag.events, letters.retried
 FROM (
 	SELECT count(*) AS logs, COALESCE(SUM(highest - CASE WHEN cursor >= lowest THEN cursor ELSE lowest - 1 END), 0)::bigint AS events
 	FROM (
@@ -12,6 +12,6 @@ FROM (
 	) AS places
 	WHERE highest > cursor
 ) AS lag, (
-	SELECT COALESCE(SUM(CASE WHEN state <> 'dead' THEN 1 ELSE 0 END), 0) AS retried, COALESCE(SUM(CASE WHEN state <> 'dead' THEN 0 ELSE 1 END), 0) AS dead
+	SELECT COALESCE(SUM(CASE WHEN state <> 'dead' THEN 1 ELSE 0 END), 0) AS retried
 	FROM (SELECT state FROM webhook_deliveries WHERE webhook = $1 ORDER BY number DESC LIMIT $3) AS latest
 ) AS letters
