@@ -145,6 +145,7 @@ paths:
                   expiring_batches: {total: 0, items: []}
                   failed_messages: {total: 1, items: [{cliente_id: 51, label: "Shop", failed: 1, last_error_code: "NOT_ON_WHATSAPP"}]}
                   failing_webhooks: {total: 0, items: []}
+                  missed_events: {total: 0, items: []}
                   missing_nodes: null
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
@@ -4784,6 +4785,8 @@ paths:
                     last_answer: null
                     waiting: 0
                     dead: 0
+                    retrying: 0
+                    expired: 0
                 next_cursor: null
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
@@ -4837,6 +4840,8 @@ paths:
                 last_answer: null
                 waiting: 0
                 dead: 0
+                retrying: 0
+                expired: 0
                 secret: "whsec_…"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
@@ -4884,6 +4889,8 @@ paths:
                 last_answer: null
                 waiting: 0
                 dead: 0
+                retrying: 0
+                expired: 0
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -4932,6 +4939,8 @@ paths:
                 last_answer: null
                 waiting: 0
                 dead: 0
+                retrying: 0
+                expired: 0
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -5025,6 +5034,8 @@ paths:
                 last_answer: null
                 waiting: 0
                 dead: 0
+                retrying: 0
+                expired: 0
                 secret: "whsec_…"
                 former_secret_ends: "2026-12-27T11:51:27.948Z"
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -5098,12 +5109,43 @@ paths:
                 last_answer: null
                 waiting: 0
                 dead: 0
+                retrying: 0
+                expired: 0
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+  /webhooks/{id}/attempts:
+    get:
+      operationId: listWebhookAttempts
+      tags: [webhooks]
+      summary: List recent attempts
+      description: |-
+        Returns one account's last 10 successful and 50 failed requests to the endpoint, newest first, and the last request of at least
+        the first 500 events that are being retried. A failover clears all but the latter. A webhook for all accounts needs a key for all
+        accounts. The request doesn't start the account.
+
+        Required scope: `webhooks`.
+      parameters:
+        - {$ref: "#/components/parameters/WebhookID"}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: event_id
+          in: query
+          description: Lists only this event's attempts, and adds `payloads`. It also needs the `read` scope.
+          schema: {type: string, minLength: 1}
+      responses:
+        "200":
+          description: The attempts.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/WebhookAttemptList"}, example: {attempts: []}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
   /webhooks/{id}/deliveries:
@@ -7090,6 +7132,9 @@ components:
         failing_webhooks:
           description: Null if the key lacks the `webhooks` scope.
           anyOf: [{$ref: "#/components/schemas/WebhookProblems"}, {type: "null"}]
+        missed_events:
+          description: Webhooks with dead letters, or whose events have expired within 24 hours. Null if the key lacks the `webhooks` scope.
+          anyOf: [{$ref: "#/components/schemas/WebhookProblems"}, {type: "null"}]
         missing_nodes:
           description: Null if the key lacks the `operator` scope, or the request names an account.
           anyOf: [{$ref: "#/components/schemas/NodeProblems"}, {type: "null"}]
@@ -7178,6 +7223,11 @@ components:
         reason: {type: [string, "null"], description: The last failure.}
         since: {type: [string, "null"], format: date-time, description: When deliveries began to fail.}
         disabled: {type: boolean, description: Whether a 410 has disabled the webhook.}
+        dead: {type: integer, description: "The number of dead letters, capped at 10,000."}
+        retrying: {type: integer, description: "The number of events that have failed more than once and are retried, capped at 10,000."}
+        expired: {type: integer, description: "How many events the retention has deleted before their delivery, in total."}
+        last_expired_at: {type: string, format: date-time, description: When an event last expired. Absent if none has.}
+        last_failure: {$ref: "#/components/schemas/WebhookFailure"}
     MissingNode:
       type: object
       description: A node that left the cluster without shutting down cleanly.
@@ -9124,6 +9174,10 @@ components:
         last_answer: {type: [string, "null"], description: "The latest delivery error. `null` while the endpoint is healthy."}
         waiting: {type: integer, description: "The number of queued events. Above 10,000, it is an estimate."}
         dead: {type: integer, description: "The number of dead letters, capped at 10,000."}
+        retrying: {type: integer, description: "The number of events that have failed more than once and are retried, capped at 10,000."}
+        expired: {type: integer, description: "How many events the retention has deleted before their delivery, in total."}
+        last_expired_at: {type: string, format: date-time, description: When an event last expired. Absent if none has.}
+        last_failure: {$ref: "#/components/schemas/WebhookFailure"}
         secret: {type: string, description: The signing secret. It is returned only when it is created or rotated.}
         former_secret_ends: {type: string, format: date-time, description: When the previous secret stops being used after a rotation.}
     WebhookHeadersInput:
@@ -9157,6 +9211,43 @@ components:
         status: {type: [integer, "null"], description: "The endpoint's HTTP status, or `null` if it didn't respond."}
         message: {type: [string, "null"], description: Why the delivery failed.}
         duration_ms: {type: integer}
+        response: {type: string, description: "Up to 256 bytes of the endpoint's error response, as one line of plain text."}
+        response_hidden: {type: boolean, description: "Replaces `response` if the address was private and the key lacks `operator`."}
+    WebhookAttempt:
+      type: object
+      description: One request to a webhook's endpoint.
+      required: [event, event_id, sequences, try, at, ok, status, message, duration_ms, retrying, next_try_at]
+      properties:
+        event: {type: string, description: The event's type.}
+        event_id: {type: string, description: "The event's ID, as in the header `webhook-id`."}
+        sequences: {type: array, description: "The event's `sequence`. A burst has several, and a live event none.", items: {type: integer}}
+        try: {type: integer, description: 1 for the event's first request.}
+        at: {type: string, format: date-time, description: When the request was made.}
+        ok: {type: boolean, description: Whether the endpoint accepted the event.}
+        status: {type: [integer, "null"], description: "The endpoint's HTTP status, or `null` if it didn't respond."}
+        message: {type: [string, "null"], description: Why the request failed.}
+        duration_ms: {type: integer, description: How long the request took. 0 if that is no longer known.}
+        response: {type: string, description: "Up to 256 bytes of the endpoint's error response, as one line of plain text."}
+        response_hidden: {type: boolean, description: "Replaces `response` if the address was private and the key lacks `operator`."}
+        retrying: {type: boolean, description: Whether this is the last attempt so far of an event that will be sent again.}
+        next_try_at: {type: [string, "null"], format: date-time, description: "When the event is sent again, if that is known."}
+    WebhookAttemptList:
+      type: object
+      required: [attempts]
+      properties:
+        attempts: {type: array, items: {$ref: "#/components/schemas/WebhookAttempt"}}
+        payloads:
+          type: array
+          description: With `event_id`, the event's payload, or that of each message of a burst. Events that aren't stored are left out.
+          items: {type: object, additionalProperties: true}
+    WebhookFailure:
+      type: object
+      description: The latest failure among the events in `retrying` and `dead`. Absent if there are none.
+      required: [cliente_id, event, reason]
+      properties:
+        cliente_id: {$ref: "#/components/schemas/AccountID", description: The event's account.}
+        event: {type: string, description: The event's type.}
+        reason: {type: string, description: Why the delivery failed.}
     WebhookTimeout:
       type: [integer, "null"]
       description: How long to wait for a response, in seconds. `0` uses the node's `--webhook-timeout`, which defaults to 15 seconds.

@@ -52,7 +52,7 @@ func TestOverviewShowsOnlyWhatTheKeyMayRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := start(t, newFixture(), func(c *Config) { c.Keys = set })
-	const noWebhooks, noNodes = `"failing_webhooks":null`, `"missing_nodes":null`
+	const noWebhooks, noNodes = `"failing_webhooks":null,"missed_events":null`, `"missing_nodes":null`
 	for _, c := range []struct {
 		key, request, cliente string
 		status                int
@@ -60,7 +60,7 @@ func TestOverviewShowsOnlyWhatTheKeyMayRead(t *testing.T) {
 	}{
 		{"operator", "GET /overview", "", 200, []string{"among all", "wh_second", `"name":"dead"`}},
 		{"operator", "GET /overview?limit=1", "", 200,
-			[]string{`"total":2,"items":[{"id":"wh_first"`, `"reason":"first","since":null,"disabled":true}]`}},
+			[]string{`"total":2,"items":[{"id":"wh_first"`, `"reason":"first","since":null,"disabled":true,"dead":0,"retrying":0,"expired":0}]`}},
 		{"operator", "GET /overview?limit=0", "", 400, []string{"limit must be"}},
 		{"operator", "GET /overview", "53", 200, []string{"among [53]", noNodes}},
 		{"reader", "GET /overview", "", 200, []string{"among all", noWebhooks, noNodes}},

@@ -182,6 +182,9 @@ func (r *Router) attempt(req *call.Request, at account.OwnerLocation) (resp call
 func (r *Router) startAndRun(req *call.Request) call.Response {
 	ctx, cancel := context.WithDeadline(r.ctx, req.Deadline)
 	defer cancel()
+	if req.Action.Flags&call.Sessionless != 0 {
+		return r.run(ctx, req, nil, ownership.Token{})
+	}
 	if req.Action.Flags&call.MustExist != 0 { // another attempt may have deleted the account
 		known, err := r.cfg.Operator.Known(ctx, req.Cliente)
 		if err != nil {
@@ -222,7 +225,7 @@ func (r *Router) run(ctx context.Context, req *call.Request, s account.Session, 
 	}
 	// Stop, logout and delete don't wake a session, since that would start a new pairing. But a delivery-only session
 	// must be woken, so that it makes way for them.
-	if flags&call.MustExist == 0 || s.Snapshot().Ending {
+	if flags&call.Sessionless == 0 && (flags&call.MustExist == 0 || s.Snapshot().Ending) {
 		s.Wake()
 	}
 	req.Epoch = epoch

@@ -76,8 +76,9 @@ func (s *fakeWebhooks) Rotate(ctx context.Context, c ownership.Cliente, id strin
 }
 
 func (s *fakeWebhooks) Test(ctx context.Context, c ownership.Cliente, id, _ string) (*account.WebhookAttempt, error) {
-	_, err := s.Get(ctx, c, id)
-	return &account.WebhookAttempt{Status: 500, Reason: "the endpoint returned 500"}, err
+	w, err := s.Get(ctx, c, id)
+	response := account.ErrorResponse{Text: w.Metadata["response"], IsPublic: id == "wh_public"}
+	return &account.WebhookAttempt{Status: 500, Reason: "the endpoint returned 500", Response: response}, err
 }
 
 func (s *fakeWebhooks) Redrive(ctx context.Context, c ownership.Cliente, id string) (int, error) {
@@ -97,7 +98,8 @@ func TestWebhookLifecycle(t *testing.T) {
 	base := "http://" + start(t, w, nil).public + "/webhooks"
 	config := `"url":"https://hub.example/","events":["message"],"headers":{},"metadata":{},"ignore":["@g.us"],"signature":"standard",` +
 		`"format":"event","media":"link","timeout_seconds":0,`
-	rest := `"reason":null,"created_at":"2026-01-04T12:34:56.000Z","failing_since":null,"last_answer":null,"waiting":0,"dead":0`
+	rest := `"reason":null,"created_at":"2026-01-04T12:34:56.000Z","failing_since":null,"last_answer":null,"waiting":0,"dead":0,` +
+		`"retrying":0,"expired":0`
 	for _, step := range []struct {
 		what, method, path, body string
 		code                     int
@@ -130,10 +132,10 @@ func TestFailingWebhookShowsItsState(t *testing.T) {
 	t.Parallel()
 	w := newFixture()
 	w.all = []account.Webhook{{ID: "wh_1", Cliente: 51, FailingSince: time.UnixMilli(1767530096000), LastError: "the endpoint returned 404",
-		Waiting: 7,
-		Dead:    2}}
+		Waiting:     7,
+		Undelivered: account.Undelivered{Dead: 2}}}
 	base := "http://" + start(t, w, nil).public + "/webhooks"
-	want := `"failing_since":"2026-01-04T12:34:56.000Z","last_answer":"the endpoint returned 404","waiting":7,"dead":2}`
+	want := `"failing_since":"2026-01-04T12:34:56.000Z","last_answer":"the endpoint returned 404","waiting":7,"dead":2,`
 	for _, path := range []string{"", "/wh_1"} {
 		if got := fetch(t, "GET", base+path, "", cliente); got.code != 200 || !strings.Contains(got.body, want) {
 			t.Errorf("unexpected response: %d %s", got.code, got.body)

@@ -29,6 +29,7 @@ type webhookInfo struct {
 	FailingSince string   `json:"failing_since"`
 	Waiting      int      `json:"waiting"`
 	Dead         int      `json:"dead"`
+	Retrying     int      `json:"retrying"`
 }
 
 func (w webhookInfo) row() []string {
@@ -43,6 +44,8 @@ func (w webhookInfo) row() []string {
 		status = "paused"
 	case w.FailingSince != "":
 		status = "failing since " + w.FailingSince
+	case w.Retrying > 0:
+		status = "failing for some events"
 	}
 	return []string{w.ID, account, status, strconv.Itoa(w.Waiting), strconv.Itoa(w.Dead), strings.Join(w.Events, ","), w.URL}
 }

@@ -1,6 +1,6 @@
 // Package admin serves the routes that manage the cluster, API keys, the audit log and webhooks, the overview, and the console's pages.
-// Any node responds to them from the store and etcd, without an account's owner. Each resource's file starts with its rows of the route
-// table.
+// Any node responds to them from the store and etcd, and only a webhook's attempts come from an account's owner. Each resource's file
+// starts with its rows of the route table.
 package admin
 
 import (
@@ -20,7 +20,7 @@ import (
 	"session-manager/router/keys"
 )
 
-// Config configures a Handler. Stores and Webhooks return nil values while the node is starting.
+// Config configures a Handler. Stores, Webhooks and Events return nil values while the node is starting.
 type Config struct {
 	Node      string
 	Version   string
@@ -29,7 +29,9 @@ type Config struct {
 	Placement Placement
 	Stores    func() Stores
 	Webhooks  func() (Webhooks, Deliveries)
-	Keys      *keys.File // API keys of the public port; nil if none are required
+	Events    func() EventLog
+	Forward   func(*call.Request) call.Response // gets a request to its account's owner
+	Keys      *keys.File                        // API keys of the public port; nil if none are required
 	// Chat returns the JIDs that a phone number or JID may refer to, most likely first.
 	Chat func(text string) (address.Chat, error)
 	// KeyProblem returns why a Chatwoot bridge's API key no longer lets it send, or "".

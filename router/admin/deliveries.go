@@ -11,6 +11,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/router/call"
 	"session-manager/router/internal/rest"
+	"session-manager/router/keys"
 )
 
 // Rotate handles POST /webhooks/{id}/rotate-secret.
@@ -39,19 +40,7 @@ func (q *WebhookRequest) Test(ctx context.Context) (resp call.Response, err erro
 	if err != nil {
 		return resp, err
 	}
-	body := struct {
-		OK      bool    `json:"ok"`
-		Status  *int    `json:"status"` // the endpoint's status; null if it didn't respond
-		Message *string `json:"message"`
-		Took    int64   `json:"duration_ms"`
-	}{OK: attempt.Reason == "", Took: attempt.Duration.Milliseconds()}
-	if attempt.Status != 0 {
-		body.Status = &attempt.Status
-	}
-	if attempt.Reason != "" {
-		body.Message = &attempt.Reason
-	}
-	return call.JSON(http.StatusOK, body), nil
+	return call.JSON(http.StatusOK, resultOf(attempt, q.HasScope(keys.Operator))), nil
 }
 
 // Redrive handles POST /webhooks/{id}/redrive.

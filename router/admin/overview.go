@@ -70,6 +70,7 @@ type attentionBody struct {
 	Offline    *sampleBody[problemBody]        `json:"offline_accounts"`
 	Outboxes   *sampleBody[problemBody]        `json:"stuck_outboxes"`
 	Webhooks   *sampleBody[failingWebhookBody] `json:"failing_webhooks"`
+	Missed     *sampleBody[failingWebhookBody] `json:"missed_events"`
 	Nodes      *sampleBody[missingNodeBody]    `json:"missing_nodes"`
 
 	Paused   *sampleBody[outboxProblemBody] `json:"paused_outboxes"`
@@ -137,11 +138,13 @@ type failingWebhookBody struct {
 	Reason   *string `json:"reason"`
 	Since    *string `json:"since"`
 	Disabled bool    `json:"disabled"`
+	undeliveredBody
 }
 
 func failingWebhookOf(w account.Webhook) failingWebhookBody {
 	b := failingWebhookBody{
-		ID: w.ID, URL: w.URL, Reason: rest.OrNull(cmp.Or(w.Reason, w.LastError)), Since: rest.TimeOrNull(w.FailingSince), Disabled: !w.Enabled,
+		ID: w.ID, URL: w.URL, Reason: rest.OrNull(cmp.Or(w.Reason, w.LastError, w.LastFailure.Reason)), Since: rest.TimeOrNull(w.FailingSince),
+		Disabled: !w.Enabled, undeliveredBody: undeliveredOf(w.Undelivered),
 	}
 	if w.Cliente != 0 {
 		b.Cliente = &w.Cliente
@@ -197,6 +200,7 @@ func overview(ctx context.Context, req *call.Request, source Overviews) (call.Re
 	}
 	if req.HasScope(keys.Webhooks) {
 		b.Attention.Webhooks = sampleOf(o.FailingWebhooks, limit, failingWebhookOf)
+		b.Attention.Missed = sampleOf(o.MissedEvents, limit, failingWebhookOf)
 	}
 	if among == nil && req.HasScope(keys.Operator) {
 		nodes, err := source.MissingNodes(ctx)

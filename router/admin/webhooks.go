@@ -26,6 +26,8 @@ func (h *Handler) webhookRoutes() []call.Action {
 		row("POST /webhooks/{id}/redrive", "", call.Audited|call.Sweeping, h.Webhook((*WebhookRequest).Redrive)),
 		row("POST /webhooks/{id}/pause", "", call.HasBody|call.Audited, h.Webhook((*WebhookRequest).Pause)),
 		row("GET /webhooks/{id}/deliveries", "limit cursor state", 0, h.Webhook((*WebhookRequest).Deliveries)),
+		{Name: "webhooks", Route: "GET /webhooks/{id}/attempts", Scope: keys.Webhooks, Query: "event_id", Number: 99,
+			Flags: call.Sessionless, Local: h.forwardAttempts, Owner: h.listAttempts},
 	}
 }
 
@@ -50,6 +52,8 @@ type Deliveries interface {
 	// DeadLetters returns up to limit dead letters, newest first. If before is not 0, it returns only those with lower
 	// numbers.
 	DeadLetters(ctx context.Context, c ownership.Cliente, id string, before int64, limit int) ([]account.Delivery, error)
+	// Attempts returns the recent calls for account c, newest first. With mayBeGlobal, the webhook may also be one for all accounts.
+	Attempts(ctx context.Context, c ownership.Cliente, id string, mayBeGlobal bool) ([]account.WebhookAttempt, error)
 }
 
 // WebhookRequest is a request to a webhook route, with the services that it needs.

@@ -67,6 +67,7 @@ const (
 	TakesCountry                       // default_country applies to the field or parameter to, or to the number in the path
 	SignedByChatwoot                   // needs the arguments ChatwootSignature and ChatwootTimestamp
 	TextInPath                         // the final wildcard is a caller's text, whose slashes and dots must not be normalized
+	Sessionless                        // neither starts nor wakes a session; Owner gets nil if none is running
 )
 
 // AccountSource says where a request identifies its account.

@@ -3,6 +3,7 @@ package app
 import (
 	"context"
 
+	"session-manager/node/account"
 	"session-manager/node/chatwoot"
 	"session-manager/node/cluster/claims"
 	"session-manager/node/events"
@@ -51,6 +52,14 @@ func (a *app) startSession(hold *ownership.Hold) claims.Session {
 type sessionWithDelivery struct {
 	claims.Session
 	queue *webhook.AccountQueue
+}
+
+// Do runs a command. Erasing a person also clears the webhooks' attempts, even after an error, because a part may have been erased.
+func (s sessionWithDelivery) Do(ctx context.Context, c account.Command) error {
+	if _, ok := c.(*account.ForgetPerson); ok {
+		defer s.queue.ForgetAttempts()
+	}
+	return s.Session.Do(ctx, c)
 }
 
 // Stop ends the deliveries and the session concurrently, so that the account is without an owner only for the longer of

@@ -70,6 +70,9 @@ func (a *app) computeOverview(ctx context.Context, among []ownership.Cliente) (o
 	if o.FailingWebhooks, err = a.store.Webhooks.Failing(ctx, among); err != nil {
 		return nil, err
 	}
+	if o.MissedEvents, err = a.store.Webhooks.WithMissedEvents(ctx, among, o.AsOf.Add(-account.OverviewHours*time.Hour)); err != nil {
+		return nil, err
+	}
 	stuck, err := a.store.Problems.StuckOutboxes(ctx, among, outbox.StuckAfter)
 	if err != nil {
 		return nil, err
