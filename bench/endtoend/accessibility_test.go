@@ -109,6 +109,10 @@ var accessibleViews = []accessibleView{
 		act: func(b browser) {
 			b.run(chromedp.Click(".webhooks-failed"), chromedp.WaitVisible("#dead-letters table"))
 		}},
+	{name: "webhook attempts", fragment: "#/accounts/51/webhooks", visible: ".webhooks-failed", prepare: prepareDeadLetter,
+		act: func(b browser) {
+			b.run(chromedp.Click(`//tr[.//*[@class="webhooks-failed"]]/td[@class="actions"]//button`), chromedp.WaitVisible("#attempts li"))
+		}},
 	{name: "connecting Chatwoot", fragment: "#/accounts/51/webhooks", visible: "#add-chatwoot", act: func(b browser) {
 		b.run(chromedp.Click("#add-chatwoot"), chromedp.WaitVisible("#chatwoot-form"))
 	}},

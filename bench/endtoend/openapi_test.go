@@ -156,6 +156,7 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	hookPath := "/webhooks/" + hook.ID
 	must(200, "GET", hookPath, c, nil, nil)
 	must(200, "PATCH", hookPath, c, map[string]any{"enabled": true}, nil)
+	must(200, "GET", hookPath+"/attempts", c, nil, nil)
 	must(200, "GET", hookPath+"/deliveries", c, nil, nil)
 	for _, what := range []string{"/test", "/rotate-secret", "/redrive", "/pause"} {
 		must(200, "POST", hookPath+what, c, nil, nil)

@@ -23,6 +23,9 @@ export function problemFinder(attention = {}) {
     const id = account.cliente_id, problems = [];
     const n = failing.get(id) ?? account.webhooks?.disabled; // a key without the webhooks scope learns only about disabled ones
     if (n) problems.push({tab: "webhooks", text: n === 1 ? t("1 webhook is failing") : t("{n} webhooks are failing", {n: formatCount(n)})});
+    if (attention.missed_events?.items.some(w => w.cliente_id === id)) {
+      problems.push({tab: "webhooks", text: t("A webhook has missed events")});
+    }
     if (stuck.has(id)) problems.push({tab: "outbox", text: t("The outbox is stuck")});
     problems.push(...outboxProblems(attention, id));
     if (restricted.has(id) && account.state === "READY") problems.push({tab: "connection", text: t("WhatsApp blocks new chats")});

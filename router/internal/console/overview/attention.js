@@ -34,6 +34,16 @@ function ofWebhook({id, cliente_id: n, url, reason, since, disabled}) {
   return {key: id, title: disabled ? gone : failing, detail: [address, reason].filter(Boolean).join(" · "), since, link};
 }
 
+/** @param {import("#api").FailingWebhook} w @returns {Entry} */
+function ofMissedEvents(w) {
+  const n = w.cliente_id;
+  const title = n ? t("A webhook of account {n} has missed events", {n}) : t("A webhook for all accounts has missed events");
+  const reason = [
+    w.dead && t("Failed events: {n}", {n: formatCount(w.dead)}), w.expired && t("Expired events: {n}", {n: formatCount(w.expired)}),
+  ].filter(Boolean).join(" · ");
+  return {...ofWebhook({...w, reason, since: null}), title};
+}
+
 /**
  * @param {import("#api").OutboxProblems | undefined} problems
  * @param {(names: {account: string, tag: string | null}) => string} titleOf
@@ -61,6 +71,7 @@ function ofFailures({total, items} = {total: 0, items: []}) {
 /** groupsOf returns the problems, the most serious first. @param {Problems} a @param {ClusterProblems} cluster @returns {Group[]} */
 function groupsOf(a, cluster) {
   const webhooks = a.failing_webhooks ?? {total: 0, items: []};
+  const missed = a.missed_events ?? {total: 0, items: []};
   const unlistedNodes = a.missing_nodes ? a.missing_nodes.total - a.missing_nodes.items.length : 0;
   return [
     {icon: "server", tone: "bad", action: t("View cluster"), total: cluster.length + unlistedNodes,
@@ -72,6 +83,7 @@ function groupsOf(a, cluster) {
     {icon: "phone", tone: "bad", action: t("View account"),
       ...ofAccounts(a.offline_accounts, "connection", account => [t("{account} is offline", {account})])},
     {icon: "webhook", tone: "warn", action: t("View webhooks"), total: webhooks.total, entries: webhooks.items.map(ofWebhook)},
+    {icon: "webhook", tone: "warn", action: t("View webhooks"), total: missed.total, entries: missed.items.map(ofMissedEvents)},
     {icon: "clock", tone: "warn", action: t("View outbox"), ...ofAccounts(a.stuck_outboxes, "outbox", (account, p) =>
       [t("The outbox of {account} is stuck", {account}), t("Messages waiting: {n}", {n: formatCount(p.waiting ?? 0)})])},
     {icon: "clock", tone: "warn", action: t("View batches"),

@@ -1,7 +1,9 @@
 // The Spanish texts of the overview.
 export default {
+  "A webhook for all accounts has missed events": "Un webhook para todas las cuentas no recibió algunos eventos",
   "A webhook for all accounts is failing": "Un webhook para todas las cuentas está fallando",
   "A webhook for all accounts was disabled": "Se desactivó un webhook para todas las cuentas",
+  "A webhook of account {n} has missed events": "Un webhook de la cuenta {n} no recibió algunos eventos",
   "A webhook of account {n} is failing": "Un webhook de la cuenta {n} está fallando",
   "A webhook of account {n} was disabled": "Se desactivó un webhook de la cuenta {n}",
   "Accounts by state": "Cuentas por estado",
@@ -10,6 +12,8 @@ export default {
     "Agrega una cuenta y vincula un teléfono para empezar a enviar y recibir mensajes.",
   "All is well": "Todo está en orden",
   "Check the cluster's status": "Revisa el estado del clúster",
+  "Expired events: {n}": "Eventos vencidos: {n}",
+  "Failed events: {n}": "Eventos fallidos: {n}",
   "Failed messages of {account} in the last 24 hours: {n}": "Mensajes fallidos de {account} en las últimas 24 horas: {n}",
   "Failed|messages": "Fallidos",
   "Go to accounts": "Ir a las cuentas",

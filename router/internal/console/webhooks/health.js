@@ -1,5 +1,5 @@
 // The cells that describe a webhook in the list.
-import {formatTime} from "../lib/format.js";
+import {formatCount, formatTime} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
 import {Badge} from "../lib/ui.js";
@@ -18,9 +18,14 @@ export function Health({webhook: w}) {
     return html`<${Badge} tone="bad">${t("Disabled|webhook")}<//>${w.reason && html`<small class="break">${w.reason}</small>`}`;
   }
   if (w.reason) return html`<${Badge} tone="bad">${t("Failing|webhook")}<//><small class="break">${w.reason}</small>`;
-  const failure = w.failing_since && html`<small class="break">
-    ${t("Failing since {time}: {why}", {time: formatTime(w.failing_since), why: w.last_answer ?? "?"})}
-  </small>`;
+  const text = w.failing_since ? t("Failing since {time}: {why}", {time: formatTime(w.failing_since), why: w.last_answer ?? "?"})
+    : w.retrying ? t("Some events fail: {why}", {why: w.last_failure?.reason ?? "?"}) : "";
+  const failure = text && html`<small class="break">${text}</small>`;
   if (w.paused) return html`<${Badge} tone="neutral">${t("Paused|webhook")}<//>${failure}`;
   return html`<${Badge} tone=${failure ? "bad" : "good"}>${failure ? t("Failing|webhook") : t("Active|webhook")}<//>${failure}`;
+}
+
+/** Expired shows how many events were deleted before their delivery. @param {{webhook: import("#api").Webhook}} props */
+export function Expired({webhook: {expired = 0, last_expired_at: at}}) {
+  return at ? html`<small>${t("Expired events: {n} (latest: {time})", {n: formatCount(expired), time: formatTime(at)})}</small>` : null;
 }

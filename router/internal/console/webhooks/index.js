@@ -5,16 +5,17 @@ import {usePages} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {Async, Button, confirm, Empty, LoadMore, Menu, PageHeader, Table, toast} from "../lib/ui.js";
+import {Attempts} from "./attempts.js";
 import {ChatwootForm} from "./chatwoot.js";
 import {DeadLetters} from "./deadletters.js";
 import {WebhookForm} from "./form.js";
-import {Endpoint, Health} from "./health.js";
+import {Endpoint, Expired, Health} from "./health.js";
 import {SecretDialog} from "./secret.js";
 
 /** @typedef {import("#api").Webhook} Webhook */
 
 /** @param {ViewProps} props */
-export default function Webhooks({cliente}) {
+export default function Webhooks({me, cliente}) {
   const pages = usePages("webhooks", "webhooks", {cliente, query: {limit: 100}, every: 3000});
   const [dialog, setDialog] = useState(/** @type {Children} */ (null));
   const close = () => setDialog(null);
@@ -64,7 +65,7 @@ export default function Webhooks({cliente}) {
   /** @param {Webhook} w */
   async function test(w) {
     const result = await change("POST", w, "/test");
-    if (!result.ok) throw new Error(t("Test failed: {why}", {why: result.message ?? result.status}));
+    if (!result.ok) throw new Error(t("Test failed: {why}", {why: [result.message, result.response].filter(Boolean).join(" · ")}));
     toast(t("Test succeeded: HTTP {status} in {ms} ms.", {status: result.status, ms: result.duration_ms}));
   }
 
@@ -90,6 +91,9 @@ export default function Webhooks({cliente}) {
     redrive=${() => change("POST", w, "/redrive")} />`);
 
   /** @param {Webhook} w */
+  const showAttempts = w => setDialog(html`<${Attempts} webhook=${w} me=${me} onClose=${close} />`);
+
+  /** @param {Webhook} w */
   const menuOf = w => [
     {label: t("Edit"), icon: "edit", onSelect: () => edit(w)},
     !w.enabled && {label: t("Enable"), icon: "check-circle", onSelect: () => change("PATCH", w, "", {enabled: true})},
@@ -103,7 +107,7 @@ export default function Webhooks({cliente}) {
   /** @type {import("../lib/table.js").Column<Webhook>[]} */
   const columns = [
     {title: t("Endpoint"), class: "webhooks-endpoint", cell: w => html`<${Endpoint} webhook=${w} />`},
-    {title: t("Status"), class: "webhooks-health", cell: w => html`<${Health} webhook=${w} />`},
+    {title: t("Status"), class: "webhooks-health", cell: w => html`<${Health} webhook=${w} /><${Expired} webhook=${w} />`},
     {title: t("Queued|events"), class: "number", cell: w => html`
       <span class=${w.waiting ? null : "muted"}>${formatCount(w.waiting)}</span>`},
     {title: t("Failed|events"), class: "number", cell: w => !w.dead ? html`<span class="muted">0</span>` : html`
@@ -111,6 +115,7 @@ export default function Webhooks({cliente}) {
         ${formatCount(w.dead)}
       </button>`},
     {title: t("Actions"), class: "actions", cell: w => html`
+      <${Button} small onClick=${() => showAttempts(w)}>${t("Attempts")}<//>
       <${Button} small onClick=${() => test(w)}>${t("Test")}<//>
       <${Menu} small label=${t("Actions for {name}", {name: w.url || w.id})} items=${menuOf(w)} />`},
   ];
