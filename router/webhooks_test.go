@@ -88,7 +88,8 @@ func (s *fakeWebhooks) Redrive(ctx context.Context, c ownership.Cliente, id stri
 
 func (s *fakeWebhooks) DeadLetters(ctx context.Context, c ownership.Cliente, id string, before int64, _ int) ([]account.Delivery, error) {
 	_, err := s.Get(ctx, c, id)
-	letter := account.Delivery{Number: before + 7, Cliente: 51, Events: []int64{9}, EventID: "evt_9", Tries: 5, Reason: "no", At: time.UnixMilli(0)}
+	letter := account.Delivery{Number: before + 7, Cliente: 51, Events: []int64{9}, EventID: "evt_9", Tries: 5, Reason: "no",
+		At: time.UnixMilli(0)}
 	return []account.Delivery{letter}, err
 }
 

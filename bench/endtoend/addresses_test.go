@@ -135,13 +135,13 @@ func TestOptOutOfAnInvalidNumberWarns(t *testing.T) {
 	f.wantIn("POST", "/opt-outs", object{"numbers": numbers, "default_country": "BR"}, 200, `"phone":"5511988880007"}]}`)
 }
 
-func (f *outboxFixture) registerAnew(number string, keepFormer bool) string {
-	lid, err := f.Emulator.RegisterAnew(waitCtx(f.t), number, keepFormer)
+func (f *outboxFixture) registerAgain(number string, keepFormer bool) string {
+	lid, err := f.Emulator.RegisterAgain(waitCtx(f.t), number, keepFormer)
 	f.must(err)
 	return lid
 }
 
-func TestMessagesFollowANumberThatRegistersAnew(t *testing.T) {
+func TestMessagesFollowANumberThatRegistersAgain(t *testing.T) {
 	onBothDatabases(t, func(t *testing.T, f *outboxFixture) {
 		for _, c := range []struct {
 			hasDevices, keepFormer bool
@@ -157,7 +157,7 @@ func TestMessagesFollowANumberThatRegistersAnew(t *testing.T) {
 				f.deliver(eva, secretWord)
 			}
 
-			f.registerAnew(eva, c.keepFormer)
+			f.registerAgain(eva, c.keepFormer)
 			f.deliver(eva, "one")
 			f.deliver(eva, "two")
 			for _, m := range f.wantChat(eva, c.want...) {
@@ -176,13 +176,13 @@ func TestQuoteDoesNotReachANumbersNewAccount(t *testing.T) {
 	id := f.hear(f.ana, secretWord)
 	f.deliver(f.ana, "hello")
 
-	f.registerAnew(f.ana, false)
+	f.registerAgain(f.ana, false)
 	f.enqueue(textTo(f.ana, "yes", object{"reply_to": object{"id": id}}))
 	f.deliver(f.ana, "welcome")
 	f.wantChat(f.ana, "welcome")
 }
 
-func TestNumberKeepsItsOptOutWhenItRegistersAnew(t *testing.T) {
+func TestNumberKeepsItsOptOutWhenItRegistersAgain(t *testing.T) {
 	onBothDatabases(t, func(t *testing.T, f *outboxFixture) {
 		eva := f.hearHidden()
 		f.call("PUT", "/opt-outs/"+lidOf(eva), nil, 200, nil)
@@ -191,7 +191,7 @@ func TestNumberKeepsItsOptOutWhenItRegistersAnew(t *testing.T) {
 		f.call("PUT", "/opt-outs/"+f.ana, nil, 200, nil)
 
 		for _, number := range []string{eva, f.ana} {
-			lid := f.registerAnew(number, false)
+			lid := f.registerAgain(number, false)
 			f.hear(number, "new phone")
 			f.wantError("POST", "/send", textTo(lid, "offer"), 403, "RECIPIENT_OPTED_OUT")
 

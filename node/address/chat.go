@@ -62,7 +62,8 @@ func (c Chat) users(matches func(jid string) bool) (users []string) {
 	return users
 }
 
-// IndexKey returns the JID under which the chat's messages are indexed. It prefers the LID, which stays the same when a number becomes known.
+// IndexKey returns the JID under which the chat's messages are indexed. It prefers the LID, which stays the same when a number becomes
+// known.
 func (c Chat) IndexKey() string {
 	if i := slices.IndexFunc(c, IsLID); i >= 0 {
 		return c[i]
@@ -70,8 +71,8 @@ func (c Chat) IndexKey() string {
 	return c.JID()
 }
 
-// OutboxKey returns the JID under which the outbox orders the chat's items. It prefers a phone number, because a recipient is looked up only
-// when an item leaves, and picks the same one for both national forms.
+// OutboxKey returns the JID under which the outbox orders the chat's items. It prefers a phone number, because a recipient is looked up
+// only when an item leaves, and picks the same one for both national forms.
 func (c Chat) OutboxKey() string {
 	key := c.JID()
 	for _, jid := range c {

@@ -44,7 +44,7 @@ func (r *Reader) addRecipients(ctx context.Context, c ownership.Cliente, items [
 		}
 	}
 
-	// The account may no longer know the number of a message's LID, as after the number has registered anew.
+	// The account may no longer know the number of a message's LID, as after the number has registered again.
 	for _, item := range ofLIDs {
 		if named, _ := r.ParseChat(item.To); item.Recipient.Phone == "" && address.IsPhone(named.JID()) {
 			item.Recipient.Phone = address.User(named.JID())

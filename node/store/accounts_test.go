@@ -141,7 +141,8 @@ func TestErase(t *testing.T) {
 			t.Fatal(err)
 		}
 		purgeDevices(t, s)
-		for _, table := range []string{"clientes", "events", "outbox", "sends", "webhook_cursors", "webhook_deliveries", "webhooks", "crashes", "states",
+		for _, table := range []string{"clientes", "events", "outbox", "sends", "webhook_cursors", "webhook_deliveries", "webhooks",
+			"crashes", "states",
 			"files", "questions", "whatsmeow_device", "whatsmeow_sessions", "whatsmeow_privacy_tokens", "whatsmeow_retry_buffer",
 			"whatsmeow_identity_keys", "settings", "outbox_queues", "outbox_items", "outbox_files", "outbox_item_files", "opt_outs", "new_chats"} {
 			if rows := storetest.Column(t, s, "SELECT count(*) FROM "+table); rows[0] != "0" {

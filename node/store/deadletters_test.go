@@ -23,7 +23,8 @@ func TestDeadLetters(t *testing.T) {
 			t.Helper()
 			var list []account.Delivery
 			for _, n := range sequences {
-				list = append(list, account.Delivery{Webhook: "wh_1", Cliente: 5, Events: []int64{n}, State: "dead", EventID: fmt.Sprint("evt_", n), Reason: "no"})
+				list = append(list, account.Delivery{Webhook: "wh_1", Cliente: 5, Events: []int64{n}, State: "dead",
+					EventID: fmt.Sprint("evt_", n), Reason: "no"})
 			}
 			if err := s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: list}); err != nil {
 				t.Fatal(err)
@@ -157,8 +158,10 @@ func TestDeadLettersOfDeletedWebhooks(t *testing.T) {
 		fillLogs(t, s, storetest.Volume(1, 5000), 250)
 		put("wh_0")
 		put("wh_2")
-		if _, err := s.DB.Exec(ctx, `INSERT INTO webhook_deliveries (webhook, cliente, sequence, number, event_id, tries, status, reason, state, events)
-			SELECT 'wh_0', cliente, sequence, number, event_id, 1, 0, '', 'dead', '[1]' FROM webhook_deliveries WHERE cliente = 7 AND sequence <= 3`); err != nil {
+		if _, err := s.DB.Exec(ctx, `INSERT INTO webhook_deliveries (webhook, cliente, sequence, number, event_id, tries, status, reason,
+			state, events)
+			SELECT 'wh_0', cliente, sequence, number, event_id, 1, 0, '', 'dead', '[1]' FROM webhook_deliveries WHERE cliente = 7
+				AND sequence <= 3`); err != nil {
 			t.Fatal(err)
 		}
 		if err := s.Webhooks.DeleteWebhook(ctx, "wh_1"); err != nil {

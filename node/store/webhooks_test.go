@@ -163,7 +163,8 @@ func TestRule11StaleOwnerMovesNoCursor(t *testing.T) {
 		deliver(cursorsByHold{a.Guard.Hold: {{Webhook: "wh_2", Sequence: 4}}})
 		at(7, 4, 9, 0)
 
-		dead := account.Delivery{Webhook: "wh_1", Cliente: 5, Events: []int64{2}, State: "dead", EventID: "evt_1", Tries: 5, Status: 400, Reason: "no"}
+		dead := account.Delivery{Webhook: "wh_1", Cliente: 5, Events: []int64{2}, State: "dead", EventID: "evt_1", Tries: 5, Status: 400,
+			Reason: "no"}
 		other := account.Delivery{Webhook: "wh_1", Cliente: 6, Events: []int64{1}, State: "dead", EventID: "evt_2"}
 		if err := s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: {dead}, b.Guard.Hold: {other}}); err != nil {
 			t.Fatal(err)

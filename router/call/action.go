@@ -222,6 +222,6 @@ func (t *Table) Methods(path string) (methods []string) {
 // Country is the field or query parameter that names the country of national numbers.
 const Country = "default_country"
 
-// IsCountry reports whether a name is Country in any case, such as defaultCountry. Routes that ignore unknown names must not ignore this one,
-// because the message would go to a stranger abroad.
+// IsCountry reports whether a name is Country in any case, such as defaultCountry. Routes that ignore unknown names must not ignore this
+// one, because the message would go to a stranger abroad.
 func IsCountry(name string) bool { return jsonbody.BareName(name) == "defaultcountry" }

@@ -97,8 +97,8 @@ func (c *Client) SendMessage(ctx context.Context, number, to, text string) (stri
 	return out.ID, err
 }
 
-// RegisterAnew gives a number to a new account, and returns its LID. If keep is set, the former LID still receives messages.
-func (c *Client) RegisterAnew(ctx context.Context, number string, keep bool) (string, error) {
+// RegisterAgain gives a number to a new account, and returns its LID. If keep is set, the former LID still receives messages.
+func (c *Client) RegisterAgain(ctx context.Context, number string, keep bool) (string, error) {
 	var out struct{ LID string }
 	err := c.call(ctx, http.MethodPost, phonePath(number, "register"), map[string]bool{"keep": keep}, &out)
 	return out.LID, err

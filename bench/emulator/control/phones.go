@@ -139,7 +139,7 @@ func (e API) routePhones(mux *http.ServeMux) {
 				return nil, err
 			}
 		}
-		lid, err := e.Phones.RegisterAnew(r.PathValue("number"), in.Keep)
+		lid, err := e.Phones.RegisterAgain(r.PathValue("number"), in.Keep)
 		return map[string]string{"lid": lid}, err
 	}))
 	mux.HandleFunc("POST /phones/{number}/read", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {

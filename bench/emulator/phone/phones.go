@@ -197,8 +197,8 @@ func (ps *Phones) Reinstall(number string, notify bool) error {
 	return nil
 }
 
-// RegisterAnew gives a number to a new account with an empty phone, and returns its LID. See server.Server.ReleaseNumber for keepFormer.
-func (ps *Phones) RegisterAnew(number string, keepFormer bool) (lid string, err error) {
+// RegisterAgain gives a number to a new account with an empty phone, and returns its LID. See server.Server.ReleaseNumber for keepFormer.
+func (ps *Phones) RegisterAgain(number string, keepFormer bool) (lid string, err error) {
 	former, err := ps.find(number)
 	if err != nil {
 		return "", err

@@ -151,7 +151,7 @@ func (s *Server) ReleaseNumber(phone Person, keep bool) (forms []string) {
 
 	a := s.accounts[phone.Number]
 	for _, d := range a.sortedDevices() {
-		s.removeLocked(d, "the number was registered anew")
+		s.removeLocked(d, "the number was registered again")
 	}
 	for form, owner := range s.forms {
 		if owner == a {

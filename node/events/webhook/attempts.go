@@ -51,6 +51,7 @@ func (q *AccountQueue) ForgetAttempts() {
 	defer q.dispatcher.mu.Unlock()
 
 	q.attempts = nil
+	q.erasedAt = time.Now()
 	for _, l := range q.lanes {
 		switch content := l.content.(type) {
 		case *logLane:

@@ -22,8 +22,8 @@ const (
 	connectTimeout = 20 * time.Second
 )
 
-// chatwootTarget leaves its calls to package chatwoot. That checks before it repeats a request, so nearly all failures count as unavailable,
-// and a conversation keeps its order.
+// chatwootTarget leaves its calls to package chatwoot. That checks before it repeats a request, so nearly all failures count as
+// unavailable, and a conversation keeps its order.
 type chatwootTarget struct{}
 
 func (chatwootTarget) wants(*hook, *account.Event) bool { return true }

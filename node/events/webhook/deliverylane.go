@@ -15,8 +15,8 @@ const (
 	maxChatCalls = 8
 )
 
-// deliveryLane holds the pending deliveries of one account to one webhook, and decides which is next. The methods that a logLane uses to ask
-// about it accept nil.
+// deliveryLane holds the pending deliveries of one account to one webhook, and decides which is next. The methods that a logLane uses to
+// ask about it accept nil.
 //
 // Invariant: a delivery in all is in ready, unless it is being sent or waits behind another one in its chat.
 type deliveryLane struct {
@@ -214,7 +214,8 @@ func (l *deliveryLane) stall() {
 	l.endpoint.stalled[l] = struct{}{}
 }
 
-// earlyStart returns when deliveries may be retried ahead of their schedule. Before that time, they would overtake the one that failed last.
+// earlyStart returns when deliveries may be retried ahead of their schedule. Before that time, they would overtake the one that failed
+// last.
 func (l *deliveryLane) earlyStart(now time.Time) time.Time {
 	return later(now, l.lastFailure.Add(minRetryPause))
 }

@@ -56,16 +56,17 @@ type Dispatcher struct {
 	staleCursors chan struct{}  // capacity 1: signals that cursors may have to be read
 	pools        pools
 
-	mu        sync.Mutex // guards the fields below, and all queues, lanes and endpoints
-	closed    bool
-	queues    map[*AccountQueue]struct{}
-	endpoints map[laneKey]*endpoint     // only those with waiting events or a pause
-	failing   map[string]failure        // the stored failure state, by webhook ID
-	urlPools  map[urlKey]*urlPool       // only those that a worker uses
-	gone      map[ownership.Cliente]int // the numbers of disabled webhooks, which are used for accounts that hooks lacks
-	hooks     hookIndex
-	version   int // counts changes of hooks
-	unsaved   unsavedState
+	mu           sync.Mutex // guards the fields below, and all queues, lanes and endpoints
+	closed       bool
+	queues       map[*AccountQueue]struct{}
+	endpoints    map[laneKey]*endpoint     // only those with waiting events or a pause
+	failing      map[string]failure        // the stored failure state, by webhook ID
+	latestHealth map[string]failure        // the state to store, while a worker is storing one
+	urlPools     map[urlKey]*urlPool       // only those that a worker uses
+	gone         map[ownership.Cliente]int // the numbers of disabled webhooks, which are used for accounts that hooks lacks
+	hooks        hookIndex
+	version      int // counts changes of hooks
+	unsaved      unsavedState
 }
 
 // New returns a Dispatcher. Call Run to start delivery.
@@ -77,7 +78,7 @@ func New(cfg Config) *Dispatcher {
 		maxCalls: max(calls/8, 1), staleCursors: make(chan struct{}, 1), pools: newPools(calls),
 		queues: make(map[*AccountQueue]struct{}), endpoints: make(map[laneKey]*endpoint), failing: make(map[string]failure),
 		urlPools: make(map[urlKey]*urlPool), hooks: newHookIndex(), unsaved: newUnsavedState(), botPauses: cfg.BotPauses,
-		bridge: cfg.Bridge,
+		bridge: cfg.Bridge, latestHealth: make(map[string]failure),
 	}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
 	d.metrics = newMetrics(cfg.Metrics, d)

@@ -12,10 +12,10 @@
 // one of three outcomes:
 //
 //   - done: the cursor moves on.
-//   - unavailable, as after a 503 or without a connection: the receiver did nothing. The lane repeats the call, and later events wait in the
-//     log. If one of them gets through as a probe (probe.go), the events before it become deliveries.
-//   - rejected, as after a 500 or a timeout: the receiver may have acted on the event, so the call counts as an attempt. The event becomes
-//     a delivery, and the cursor moves on.
+//   - unavailable, as after a 503 or without a connection: the receiver did nothing. The lane repeats the call, and later events wait in
+//     the log. If one of them gets through as a probe (probe.go), the events before it become deliveries.
+//   - rejected, after any other status or a timeout: the receiver may have acted on the event, so the call counts as an attempt. The event
+//     becomes a delivery, and the cursor moves on.
 //
 // # Deliveries
 //

@@ -96,20 +96,28 @@ func (w *worker) recordDead(d *delivery) {
 		"event", d.EventID, "sequence", d.Sequence())
 }
 
-// storeHealth stores a webhook's failure if its response has changed. The zero failure means that the endpoint works.
+// storeHealth stores a webhook's failure if its response has changed. The zero failure means that the endpoint works. One worker at a time
+// writes, and also stores what the others report meanwhile, so that an older report can't win.
 func (w *worker) storeHealth(h *hook, f failure) {
-	if w.failing[h.ID].response == f.response {
+	_, isWriting := w.latestHealth[h.ID]
+	w.latestHealth[h.ID] = f
+	if isWriting {
 		return
 	}
+	defer delete(w.latestHealth, h.ID)
 
-	switch err := w.callStore(func() error { return w.registry.store.ReportWebhook(w.ctx, h.ID, f.since, f.response) }); {
-	case err != nil && w.ctx.Err() == nil:
-		w.report(slog.LevelWarn, "saving webhook failure status failed", err)
-	case err != nil:
-	case f.response == "" || w.hooks.byID[h.ID] == nil:
-		delete(w.failing, h.ID)
-	default:
-		w.failing[h.ID] = failure{cmp.Or(w.failing[h.ID].since, f.since), f.response}
+	for ; w.hooks.byID[h.ID] != nil && w.failing[h.ID].response != f.response; f = w.latestHealth[h.ID] {
+		switch err := w.callStore(func() error { return w.registry.store.ReportWebhook(w.ctx, h.ID, f.since, f.response) }); {
+		case err != nil:
+			if w.ctx.Err() == nil {
+				w.report(slog.LevelWarn, "saving webhook failure status failed", err)
+			}
+			return
+		case f.response == "" || w.hooks.byID[h.ID] == nil:
+			delete(w.failing, h.ID)
+		default:
+			w.failing[h.ID] = failure{cmp.Or(w.failing[h.ID].since, f.since), f.response}
+		}
 	}
 }
 

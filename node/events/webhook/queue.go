@@ -29,6 +29,7 @@ type AccountQueue struct {
 	cursors     map[string]int64                  // to be stored, by webhook ID
 	deliveries  map[deliveryKey]*account.Delivery // to be stored
 	attempts    map[string]recentAttempts         // by webhook ID
+	erasedAt    time.Time                         // of the last ForgetAttempts, which also applies to the calls in flight
 	producer    Producer                          // nil if the account has no session
 	closing     bool
 	onDone      []func()

@@ -7,6 +7,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"session-manager/node/account"
 )
 
 // recoveringReceiver responds with 403 before a given time, and then records the accepted events of account 51.
@@ -77,6 +79,24 @@ func TestDeferredEventsFromTheStoreDoNotOvertakeOlderOnes(t *testing.T) {
 		synctest.Wait()
 		if want := slices.Concat([]int64{3, 1, 2}, seqRange(4, events)); !slices.Equal(r.accepted, want) {
 			t.Errorf("accepted %v", r.accepted)
+		}
+	})
+}
+
+func TestSuccessDuringTheReportOfAFailureWins(t *testing.T) {
+	withCluster(t, func(t *testing.T, c *cluster) {
+		c.reportTime = 100 * time.Millisecond
+		n := c.start(Timing{})
+		defer n.stop()
+		o := n.own(51)
+		id := n.addWebhook(51, hubURL, nil).ID
+		n.setHandler(rejectAcks)
+
+		o.store(account.EventAck, fields{})
+		o.write("ana", "hi")
+		time.Sleep(10 * time.Second)
+		if w, _ := c.Webhook(t.Context(), id); w.LastError != "" {
+			t.Errorf("the webhook still fails with %q", w.LastError)
 		}
 	})
 }

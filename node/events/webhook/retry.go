@@ -10,10 +10,12 @@ import (
 // This file is the retry policy. With the default settings, an event that gets a 500 is treated as follows:
 //
 //  1. It is retried after 1 s. Later events wait for that retry, so a single failure keeps the order (holdUntil).
-//  2. Later events then pass it. Its pauses double from 30 s, and the 15th attempt comes after 24 hours (nextTry).
+//  2. Later events then pass it. Its pauses double from 30 s (Timing.Probe), and the 15th attempt comes after 24 hours (nextTry).
 //  3. Whenever the endpoint accepts another event, it is retried early (early). If that happens within a minute of its first failure, the
-//     event is blamed, and gets only 5 more minutes (blame).
-//  4. When its attempts or its time are used up, it is dead (afterFailure).
+//     event is blamed, and gets only 5 more minutes (blame, Timing.Defer).
+//  4. When its attempts or its time are used up, it is dead (afterFailure). The API then lists it as a dead letter, until a redrive.
+//
+// Every failed call is a try. It is also an attempt if it was rejected, and a miss if the receiver was unavailable. Misses have no limit.
 
 const (
 	// A receiver may act on an event and fail afterwards, like a bot that replies and then crashes. Every further call repeats that action,

@@ -27,6 +27,7 @@ type fakeStore struct {
 	diskFull   bool                 // storing dead letters fails
 	botPauses  map[string]time.Time // by chat
 	reports    int                  // calls of ReportWebhook
+	reportTime time.Duration        // how long each takes
 	writes     int                  // statements that stored cursors
 	reads      int                  // reads of logs
 	err        error                // returned by every call
@@ -145,6 +146,7 @@ func (s *fakeStore) DeleteWebhook(_ context.Context, id string) error {
 }
 
 func (s *fakeStore) ReportWebhook(_ context.Context, id string, since time.Time, response string) error {
+	time.Sleep(s.reportTime)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.reports++

@@ -69,7 +69,8 @@ func (s *Service) validate(w, old *account.Webhook) error {
 	case len(w.Ignore) > maxList:
 		return invalid("ignore can have at most %d entries", maxList)
 	}
-	if err := cmp.Or(validateSize(w, old), validateIgnore(w, old), validateCloud(w, old), validateChatwoot(w, old), validateBurst(w)); err != nil {
+	if err := cmp.Or(validateSize(w, old), validateIgnore(w, old), validateCloud(w, old), validateChatwoot(w, old),
+		validateBurst(w)); err != nil {
 		return err
 	}
 	for name, value := range w.Headers {

@@ -69,6 +69,9 @@ func (w *worker) call(h *hook, e *account.Event, tries int, sequences ...int64) 
 	start := time.Now()
 	w.unlocked(func() { res = w.post(w.ctx, h, q.hold.Cliente(), e, tries) })
 
+	if start.Before(q.erasedAt) {
+		res.response = account.ErrorResponse{}
+	}
 	res.attempt = res.describe(e, start, tries)
 	res.attempt.Events = sequences
 	q.recordAttempt(h.ID, res.attempt)

@@ -23,7 +23,7 @@ const (
 	matchesSQL = selectEntries + "phone = ANY ($2::text[])\nUNION " + selectEntries + "other_phone = ANY ($2::text[])\nUNION " +
 		selectEntries + "lid = ANY ($3::text[])\nUNION " + formerLIDsSQL + "\nORDER BY created_at, phone, lid"
 	// formerLIDsSQL reads the entries that have only a LID, which has had one of the phone numbers $2. The number keeps its opt-out when it
-	// registers anew.
+	// registers again.
 	formerLIDsSQL = `SELECT phone, pn AS other_phone, lid, source, created_at FROM (
 			SELECT o.*, (SELECT k.pn FROM known_numbers k WHERE k.cliente = o.cliente AND k.lid = o.lid) AS pn
 			FROM opt_outs o WHERE o.cliente = $1 AND o.phone = ''

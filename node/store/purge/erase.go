@@ -111,7 +111,8 @@ func (e *Eraser) Erase(ctx context.Context, c ownership.Cliente, token ownership
 		if err := seal.DeleteKey(ctx, e.db, c); err != nil {
 			return err
 		}
-		for _, table := range []string{"portings", "outbox", "webhook_cursors", "webhooks", "crashes", "states", "settings", "timers", "clientes"} {
+		for _, table := range []string{"portings", "outbox", "webhook_cursors", "webhooks", "crashes", "states", "settings", "timers",
+			"clientes"} {
 			if _, err := e.db.Exec(ctx, "DELETE FROM "+table+" WHERE cliente = $1", int64(c)); err != nil {
 				return err
 			}

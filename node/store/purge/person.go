@@ -118,8 +118,8 @@ func (a *Account) ErasePerson(ctx context.Context, jids address.Chat, onFile fun
 	return a.erasePairOf(ctx, p)
 }
 
-// eraseOtherForm deletes the rows that a caller or an agent has stored under the other national form of a person's number. jid may be empty.
-// A form with a LID of its own is another person's.
+// eraseOtherForm deletes the rows that a caller or an agent has stored under the other national form of a person's number. jid may be
+// empty. A form with a LID of its own is another person's.
 func (a *Account) eraseOtherForm(ctx context.Context, device, jid string) error {
 	c := a.guard.Hold.Cliente()
 	other, err := fence.Read(ctx, a.guard, func(ctx context.Context) (contacts.Person, error) {

@@ -28,7 +28,8 @@ var putDeliveriesSQL string
 //go:embed statements/delete_deliveries.sql
 var deleteDeliveriesSQL string
 
-const deliveryColumns = `SELECT number, webhook, cliente, events, event, event_id, chat, state, tries, attempts, first_attempt, status, reason
+const deliveryColumns = `SELECT number, webhook, cliente, events, event, event_id, chat, state, tries, attempts, first_attempt,
+	status, reason
 	FROM webhook_deliveries `
 
 func scanDelivery(row dbutil.Scannable) (d account.Delivery, err error) {

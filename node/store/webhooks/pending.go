@@ -31,7 +31,8 @@ func (d *Deliveries) WithPending(ctx context.Context, clientes []ownership.Clien
 
 // pendingSQL uses CASE to make Postgres read in the order of the primary key, and stop at the limit. Just after a redrive, its
 // statistics say that hardly any rows are pending, so it would read and sort all pending rows each time.
-const pendingSQL = deliveryColumns + `WHERE webhook = $1 AND cliente = $2 AND sequence > $3 AND CASE WHEN state <> 'dead' THEN 1 ELSE 0 END <> 0
+const pendingSQL = deliveryColumns + `WHERE webhook = $1 AND cliente = $2 AND sequence > $3
+	AND CASE WHEN state <> 'dead' THEN 1 ELSE 0 END <> 0
 	ORDER BY sequence LIMIT $4`
 
 // Pending returns up to limit pending deliveries of one webhook and account with a sequence above after, in order.

@@ -65,8 +65,8 @@ func resolveRecipient(req *call.Request) {
 	req.Body = rewritten.Bytes()
 }
 
-// resolve returns the full number for a text. A national number doesn't show which of its two forms WhatsApp knows, so a key that is limited
-// to chats gets the form that it lists.
+// resolve returns the full number for a text. A national number doesn't show which of its two forms WhatsApp knows, so a key that is
+// limited to chats gets the form that it lists.
 func resolve(req *call.Request, text, country string) (string, error) {
 	number, err := rest.ResolveNumber(text, country)
 	if err != nil || number == text || req.Grant == nil {

@@ -150,7 +150,8 @@ func remainingRows(ctx context.Context, fx *harness.Fixture, selected func(i int
 		if !selected(i) {
 			continue
 		}
-		for _, table := range []string{"clientes", "events", "sends", "states", "settings", "webhooks", "webhook_cursors", "webhook_deliveries", "crashes",
+		for _, table := range []string{"clientes", "events", "sends", "states", "settings", "webhooks", "webhook_cursors",
+			"webhook_deliveries", "crashes",
 			"known_numbers", "files"} {
 			n := 0
 			if err := fx.Audit.DB.QueryRowContext(ctx, "SELECT count(*) FROM "+table+" WHERE cliente = $1", int64(c)).Scan(&n); err != nil {

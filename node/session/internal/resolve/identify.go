@@ -27,8 +27,8 @@ func (r *Recipients) Identify(ctx context.Context, who string) (jids address.Cha
 	return jids, unresolved, err
 }
 
-// IdentifyAll is like Identify for a list of people. It makes no lookups for more than one, because WhatsApp bans accounts that look up many
-// strangers.
+// IdentifyAll is like Identify for a list of people. It makes no lookups for more than one, because WhatsApp bans accounts that look up
+// many strangers.
 func (r *Recipients) IdentifyAll(ctx context.Context, people []address.Chat) (unresolved bool, err error) {
 	if hidden, err := r.store.MayBeHidden(ctx, people); err != nil || !hidden {
 		return false, err

@@ -89,7 +89,7 @@ func (r *Recipients) resolveOnce(ctx context.Context, to types.JID) (types.JID, 
 		return to, err
 	}
 
-	// A number that has registered anew in its other form still has its former LID in the store.
+	// A number that has registered again in its other form still has its former LID in the store.
 	form, _ := r.lookups.Form(to.User)
 	hasMoved := form != "" && form != to.User
 

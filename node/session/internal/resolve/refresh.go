@@ -9,8 +9,9 @@ import (
 	"session-manager/node/session/internal/addr"
 )
 
-// Refresh looks a person's number up again, because it may have registered anew with another LID. If so, the new pair replaces the stored
-// one, and Refresh returns the number as WhatsApp now knows it. After a failure, WhatsApp's response to the next message prompts another try.
+// Refresh looks a person's number up again, because it may have registered again with another LID. If so, the new pair replaces the stored
+// one, and Refresh returns the number as WhatsApp now knows it. After a failure, WhatsApp's response to the next message prompts another
+// try.
 func (r *Recipients) Refresh(ctx context.Context, client *whatsmeow.Client, person types.JID) (number types.JID, changed bool) {
 	ctx, cancel := context.WithTimeout(ctx, identifyTimeout)
 	defer cancel()

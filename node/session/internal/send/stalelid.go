@@ -11,7 +11,7 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// A number that registers anew gets another LID, and nobody is told. WhatsApp rejects a message to the former LID, or acknowledges it with
+// A number that registers again gets another LID, and nobody is told. WhatsApp rejects a message to the former LID, or acknowledges it with
 // the attribute refresh_lid, which whatsmeow ignores.
 
 // The codes with which WhatsApp rejects a message that has no valid recipient.
