@@ -99,6 +99,8 @@ type device struct {
 	fresh         bool   // paired, but the initial sync isn't complete
 	pendingSyncID string // ID of the initial sync stanza that awaits acknowledgement
 	name          string // push name from the device's presence; empty until it sends one
+
+	lastActive time.Time // when the device last said that it is available; logins and messages don't count
 }
 
 // AddAccount registers a phone. forms are alternative national forms of its number, such as Argentina's without the 9
@@ -216,6 +218,9 @@ type DeviceInfo struct {
 	LastLoginAt time.Time `json:"last_login_at,omitzero"`
 	Queued      int       `json:"queued"` // unacknowledged stanzas
 	Fresh       bool      `json:"fresh"`  // paired, but the initial sync isn't fully acknowledged
+
+	Online       bool      `json:"online"`                  // the device is available, which silences its phone's notifications
+	LastActiveAt time.Time `json:"last_active_at,omitzero"` // what the phone shows under Linked devices
 }
 
 // Devices returns all linked devices, ordered by phone number and device number.
@@ -229,6 +234,7 @@ func (s *Server) Devices() []DeviceInfo {
 			out = append(out, DeviceInfo{
 				Device: d.pn.String(), Connected: d.conn != nil, Logins: logins.Count,
 				Conflicts: logins.Conflicts, LastLoginAt: logins.Last, Queued: len(d.queue), Fresh: d.fresh,
+				Online: d.conn != nil && d.conn.available, LastActiveAt: d.lastActive,
 			})
 		}
 	}

@@ -45,6 +45,9 @@ func (s *Server) receivePresence(c *conn, d *device, n *node) {
 		}
 	case "available", "unavailable", "": // no type means available
 		c.available = kind != "unavailable"
+		if c.available {
+			d.lastActive = time.Now()
+		}
 		d.name = cmp.Or(stanza.Text(n, "name"), d.name)
 		s.updatePresenceLocked(d.account)
 	}
