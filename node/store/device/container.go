@@ -110,7 +110,7 @@ func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error
 		if err != nil || !first {
 			return err
 		}
-		return chatindex.MarkPreviousChatsRead(ctx, c.guard.DB, c.guard.Hold.Cliente())
+		return FinishLink(ctx, c.guard.DB, c.guard.Hold.Cliente(), *device.ID)
 	})
 	if first {
 		// Like whatsmeow, install the stores even if the save has failed. Later saves must not, because other goroutines read the fields.
@@ -138,7 +138,7 @@ func deviceArgs(w seal.Write, d *wastore.Device) ([]any, error) {
 // DeleteChatState deletes the chat data of an account's former device, because the next device may belong to another
 // phone.
 func DeleteChatState(ctx context.Context, db *database.Client, c ownership.Cliente) error {
-	for _, table := range []string{"timers", "questions", "bot_pauses"} {
+	for _, table := range []string{"timers", "questions"} {
 		if _, err := db.Exec(ctx, "DELETE FROM "+table+" WHERE cliente = $1", int64(c)); err != nil {
 			return err
 		}

@@ -8,7 +8,6 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/importexport"
-	"session-manager/node/store/chatindex"
 	"session-manager/node/store/database"
 	"session-manager/node/store/device"
 	"session-manager/node/store/purge"
@@ -125,7 +124,7 @@ func (im *Importer) StartImported(ctx context.Context, m importexport.Move, shar
 		if err != nil {
 			return err
 		}
-		return chatindex.MarkPreviousChatsRead(ctx, im.db, m.Cliente)
+		return device.FinishLink(ctx, im.db, m.Cliente, m.JID)
 	})
 }
 

@@ -91,6 +91,7 @@ var exemptWrites = map[string]int{
 	"chatindex.MarkPreviousChatsRead":       1,
 	"device.Delete":                         3,
 	"device.DeleteChatState":                2,
+	"device.FinishLink":                     2,
 	"eventlog.Delete":                       2,
 	"purge.MarkDeviceDeleted":               1,
 	"purge.markMovingDevicesDeleted":        1,
