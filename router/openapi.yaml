@@ -140,6 +140,7 @@ paths:
                     items: [{cliente_id: 54, label: "Support", reason: null, since: "2026-01-15T07:12:00.000Z"}]
                   restricted_accounts: {total: 0, items: []}
                   offline_accounts: {total: 0, items: []}
+                  offline_phones: {total: 0, items: []}
                   stuck_outboxes: {total: 0, items: []}
                   paused_outboxes: {total: 0, items: []}
                   expiring_batches: {total: 0, items: []}
@@ -4731,7 +4732,7 @@ paths:
             type: string
             default: "*"
             # generated: event names
-            pattern: "^(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*])(,(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*]))*$"
+            pattern: "^(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|session[.]phone|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*])(,(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|session[.]phone|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*]))*$"
             # end: event names
       responses:
         "200":
@@ -6371,12 +6372,17 @@ components:
           type: string
           description: The number of an account that was unlinked. Present until the account is linked again.
           pattern: "^[0-9]+$"
+        phone_seen_at:
+          type: string
+          format: date-time
+          description: When the linked phone last sent something, to within an hour. Absent if that is unknown.
         offline_since: {type: string, format: date-time, description: When a linked account that is offline was last connected.}
         linked_until:
           type: string
           format: date-time
           description: >-
-            When WhatsApp will unlink the device unless it reconnects. WhatsApp also unlinks it once the phone has been offline for 14 days.
+            When WhatsApp is expected to unlink an account that is offline: 30 days after it last showed itself as online.
+            WhatsApp also unlinks it once the phone has been offline for 14 days.
         label: {type: [string, "null"], description: "Your own name for the account, of up to 100 characters."}
     AccountDetails:
       description: An account, with its linking progress, queues, webhook health and storage.
@@ -6496,6 +6502,12 @@ components:
         reply_after_opt_out:
           type: boolean
           description: Whether a reply with `by_person` may go to someone who has written again since opting out.
+        keep_active:
+          type: boolean
+          description: Whether the account goes online for five minutes a day, so that WhatsApp keeps it linked. On by default.
+        expected_phone:
+          type: [string, "null"]
+          description: The only number that can be linked, with its country code. `null` allows any.
         pause_bot_minutes:
           type: integer
           description: How long a message from the phone, or with `by_person`, pauses the bot in its private chat. `0` means never.
@@ -7079,6 +7091,9 @@ components:
         unlinked_accounts: {$ref: "#/components/schemas/AccountProblems"}
         restricted_accounts: {$ref: "#/components/schemas/AccountProblems"}
         offline_accounts: {$ref: "#/components/schemas/AccountProblems"}
+        offline_phones:
+          $ref: "#/components/schemas/AccountProblems"
+          description: Accounts whose phone has been silent for 10 days. WhatsApp unlinks them after 14.
         stuck_outboxes: {$ref: "#/components/schemas/AccountProblems"}
         paused_outboxes:
           $ref: "#/components/schemas/OutboxProblems"
@@ -7619,6 +7634,7 @@ components:
             - `QR_GENERATION_FAILED` (500): No QR code could be generated; `message` gives the reason
             - `SESSION_ALREADY_CONNECTED` (409): The account is already linked
             - `INVALID_PHONE` (400): `phone` is invalid, or WhatsApp issues no pairing code for it
+            - `WRONG_PHONE` (409): The number isn't the account's `expected_phone`, so it can't be linked
             - `PASSKEY_REQUIRED` (409): WhatsApp is waiting for a passkey; continue with `GET /passkey`
             - `PASSKEY_NOT_EXPECTED` (409): WhatsApp isn't waiting for this passkey step
             - `PASSKEY_REFUSED` (422): WhatsApp rejected the passkey signature
@@ -7707,7 +7723,7 @@ components:
       type: string
       description: An event name, or `*` for the default set. Later releases add names.
       # generated: event name
-      pattern: "^(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*])$"
+      pattern: "^(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|session[.]phone|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*])$"
       # end: event name
     FileData:
       type: object
@@ -8224,6 +8240,8 @@ components:
             account is stopped, banned or has failed.
         qr: {type: [string, "null"], description: The QR code as a data URL of a PNG.}
         pairing_code_active: {type: boolean, description: Whether the last pairing code can still be entered.}
+        expected_phone_ending: {type: string, description: "The last four digits of the setting `expected_phone`, if it is set."}
+        wrong_phone: {type: boolean, description: Present if the last phone that tried to link was refused for its number.}
         business_name: {type: string, description: "The `business_name` of the link, if it has one."}
     PairingCodeRequest:
       type: object
@@ -9022,6 +9040,12 @@ components:
         reply_after_opt_out:
           type: [boolean, "null"]
           description: Whether a reply with `by_person` may go to someone who has written again since opting out.
+        keep_active:
+          type: [boolean, "null"]
+          description: Whether the account goes online for five minutes a day, so that WhatsApp keeps it linked. On by default.
+        expected_phone:
+          type: [string, integer, "null"]
+          description: The only number that can be linked, with its country code. `null` allows any.
         pause_bot_minutes:
           type: [integer, "null"]
           description: How long a message from the phone, or with `by_person`, pauses the bot in its private chat. `0` means never.
@@ -9188,6 +9212,7 @@ components:
         - {$ref: "#/components/schemas/SessionQrEvent"}
         - {$ref: "#/components/schemas/SessionPasskeyEvent"}
         - {$ref: "#/components/schemas/SessionRestrictionEvent"}
+        - {$ref: "#/components/schemas/SessionPhoneEvent"}
         - {$ref: "#/components/schemas/ProfileUpdateEvent"}
         - {$ref: "#/components/schemas/GroupJoinedEvent"}
         - {$ref: "#/components/schemas/GroupLeftEvent"}
@@ -9231,6 +9256,7 @@ components:
           session.qr: "#/components/schemas/SessionQrEvent"
           session.passkey: "#/components/schemas/SessionPasskeyEvent"
           session.restriction: "#/components/schemas/SessionRestrictionEvent"
+          session.phone: "#/components/schemas/SessionPhoneEvent"
           profile.update: "#/components/schemas/ProfileUpdateEvent"
           group.joined: "#/components/schemas/GroupJoinedEvent"
           group.left: "#/components/schemas/GroupLeftEvent"
@@ -9738,6 +9764,29 @@ components:
               userVerification: "required"
               extensions: {}
             code: null
+    SessionPhoneEvent:
+      description: >-
+        The account's phone has been silent for 10 days, or is back after such a warning. WhatsApp unlinks the account once the phone has
+        been offline for 14 days.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: session.phone}
+            payload: {$ref: "#/components/schemas/SessionPhonePayload"}
+      examples:
+        - id: "evt_01mas2qs9japq886a4gw2djdrg"
+          event: "session.phone"
+          timestamp: "2026-12-26T11:45:50.898Z"
+          cliente_id: 51
+          sequence: 26
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            offline: true
+            phone_seen_at: "2026-12-16T11:02:13.000Z"
     SessionRestrictionEvent:
       description: >-
         WhatsApp banned or locked the account, or a limit on new chats began or ended. The end of a ban or lock shows only as a
@@ -10399,6 +10448,7 @@ components:
                   - session.qr
                   - session.passkey
                   - session.restriction
+                  - session.phone
                   - profile.update
                   - group.joined
                   - group.left
@@ -10652,6 +10702,12 @@ components:
         code: {type: [string, "null"], description: "The code that the phone also shows. `null` in the `challenge` stage."}
     PasskeyStep: {description: A step of linking with a passkey., type: string, enum: [challenge, confirm]}
     PasskeyOptions: {description: "WebAuthn request options in JSON form, as WhatsApp sent them.", type: object, additionalProperties: true}
+    SessionPhonePayload:
+      type: object
+      required: [offline, phone_seen_at]
+      properties:
+        offline: {type: boolean, description: "`true` for the warning, and `false` when the phone is back."}
+        phone_seen_at: {type: [string, "null"], format: date-time, description: When the phone last sent something. `null` if unknown.}
     SessionRestrictionPayload:
       description: A restriction that WhatsApp imposed or lifted.
       type: object

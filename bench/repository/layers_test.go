@@ -47,7 +47,7 @@ var layers = [][]string{
 
 	// One account's session.
 	{"node/session/webversion", "node/session/internal/lifecycle", "node/session/internal/lookup", "node/session/internal/groupchat"},
-	{"node/session/internal/addr", "node/session/internal/metrics"},
+	{"node/session/internal/activity", "node/session/internal/addr", "node/session/internal/metrics"},
 	{"node/session/internal/conn"},
 	{"node/session/internal/chatlimit", "node/session/internal/resolve", "node/session/internal/media", "node/session/internal/botpause"},
 	{"node/session/internal/appsync", "node/session/internal/newchat", "node/session/internal/optout", "node/session/internal/keyed"},

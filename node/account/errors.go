@@ -98,6 +98,8 @@ var (
 	ErrStopped = errors.New("the account is stopped")
 	// ErrInvalidPhone means that a phone number isn't valid for a pairing code.
 	ErrInvalidPhone = errors.New("not a phone number with its country code")
+	// ErrWrongPhone means that a number may not be linked, because it isn't Settings.ExpectedPhone.
+	ErrWrongPhone = codes.WrongPhone.New("the phone's number is not the account's expected_phone")
 	// ErrInvalidPasskey means that a passkey response is malformed, or that WhatsApp rejected it.
 	ErrInvalidPasskey = errors.New("invalid passkey response")
 	// ErrNoPasskeyPending means that WhatsApp isn't waiting for this passkey step.

@@ -37,6 +37,8 @@ type Overview struct {
 	Unlinked, Restricted, Offline, StuckOutboxes Sample[Problem]
 	FailingWebhooks                              Sample[Webhook]
 
+	OfflinePhones Sample[Problem]
+
 	PausedOutboxes, ExpiringBatches Sample[OutboxProblem]
 	FailedMessages                  Sample[Failures]
 }

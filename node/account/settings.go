@@ -37,6 +37,11 @@ type Settings struct {
 
 	Rules SendingRules `json:"sending_rules,omitzero"`
 
+	// NoKeepActive keeps the account from going online once a day. It is the inverse of the API's keep_active.
+	NoKeepActive bool `json:"no_keep_active,omitempty"`
+	// ExpectedPhone is the only number that may be linked, as digits. If it is empty, any number may.
+	ExpectedPhone string `json:"expected_phone,omitempty"`
+
 	// Label is the caller's name for the account. Sessions don't use it. It has its own column, which the lists of accounts read.
 	Label string `json:"-"`
 

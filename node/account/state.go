@@ -74,6 +74,8 @@ type Snapshot struct {
 	// UnlinkedAt is when the last unlinked device stopped receiving messages, and RelinkedAt is when its successor first logged in.
 	UnlinkedAt time.Time `json:"UnlinkedAt,omitzero"`
 	RelinkedAt time.Time `json:"RelinkedAt,omitzero"`
+
+	Activity Activity `json:"Activity,omitzero"`
 }
 
 // LastOnline returns when the account was last connected. It returns the zero time if the account is connected or the

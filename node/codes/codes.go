@@ -116,6 +116,8 @@ var (
 	InvalidPhone     = add("INVALID_PHONE", 400,
 		`Body must be {"phone":"5491100000001"}: the number of the account's phone, with its country code`,
 		"`phone` is invalid, or WhatsApp issues no pairing code for it")
+	WrongPhone = add("WRONG_PHONE", 409, "The phone's number is not the account's expected_phone",
+		"The number isn't the account's `expected_phone`, so it can't be linked")
 	PasskeyRequired = add("PASSKEY_REQUIRED", 409,
 		"WhatsApp requires the passkey of the account's owner; see GET /passkey for the next step",
 		"WhatsApp is waiting for a passkey; continue with `GET /passkey`")

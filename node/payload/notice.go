@@ -76,6 +76,18 @@ func Passkey(stage, request, code string) []byte {
 	}{stage, json.RawMessage(cmp.Or(request, "null")), textOrNil(code)})
 }
 
+// PhoneState returns the payload of session.phone. A zero seenAt means unknown.
+func PhoneState(offline bool, seenAt time.Time) []byte {
+	p := struct {
+		Offline bool    `json:"offline"`
+		SeenAt  *string `json:"phone_seen_at"`
+	}{Offline: offline}
+	if !seenAt.IsZero() {
+		p.SeenAt = textOrNil(Time(seenAt))
+	}
+	return encode(&p)
+}
+
 // Restriction returns the payload of session.restriction. kind is banned, locked, or an account.ChatLimit (the account may start
 // no chats). A zero code or until means unknown.
 func Restriction(kind string, active bool, code int, reason string, until time.Time) []byte {

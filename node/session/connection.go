@@ -123,6 +123,7 @@ func (s *Session) runConnection(deadline time.Duration) lifecycle.Event {
 	cancel(nil)
 	s.disconnect()
 	how = s.withCloseReason(how)
+	how = s.pairer.withRefusal(how)
 	if _, isLost := how.(lifecycle.Lost); isLost && isUnpaired {
 		s.dropClient() // the phone may have linked the device, so trust the store and not whatsmeow's memory
 	}
@@ -297,6 +298,7 @@ func (s *Session) restoreState(device *wastore.Device, err error) {
 		s.state.step(lifecycle.Restored{
 			OfflineSince: last.LastOnline(), Unlinked: last.Unlinked, LastPhone: last.LastPhone, Fetches: last.Fetches,
 			UnlinkedAt: last.UnlinkedAt, RelinkedAt: last.RelinkedAt,
+			Activity: last.Activity,
 		})
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"go.mau.fi/whatsmeow/types/events"
 
 	"session-manager/node/account"
+	"session-manager/node/session/internal/activity"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/lifecycle"
 )
@@ -21,6 +22,9 @@ func (s *Session) watchConnection(connCtx context.Context, deadline time.Duratio
 	timer, keepAlive := time.NewTimer(deadline), s.conn.StartKeepAlives(connCtx, s.client)
 	defer timer.Stop()
 	defer keepAlive.Stop()
+	keeper := activity.Start(connCtx, s.conn.Hold.Cliente(), activeConnection{s, connCtx, s.client})
+	defer keeper.Stop()
+
 	for how == nil {
 		select {
 		case <-connCtx.Done():
@@ -33,6 +37,7 @@ func (s *Session) watchConnection(connCtx context.Context, deadline time.Duratio
 			how = s.applyEvent(lifecycle.Overdue{}, timer)
 		case e := <-s.conn.Events:
 			how = s.applyEvent(s.translate(e), timer)
+			keeper.Wake() // it waits for the login, nameChanged and phoneReturned
 		}
 	}
 	return how

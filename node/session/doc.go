@@ -19,6 +19,7 @@
 //	keyed      idempotency keys of messages and other requests
 //	stories    posting and deleting statuses
 //	contacts   profiles, blocks and presence
+//	activity   going online once a day, and the warning about a silent phone
 //	appsync    app state: the address book, and the collections behind chat settings and labels
 //	groups     group commands
 //	channels   channels, their posts and reactions

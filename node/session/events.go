@@ -39,6 +39,7 @@ func (s *Session) newClient(device *wastore.Device) (client *whatsmeow.Client) {
 		},
 		WaitForReceipts: s.receiver.WaitForReceipts,
 		DeviceSaved:     s.onDeviceSaved,
+		AllowLink:       s.pairer.allowLink,
 		AllowResend:     s.allowResend,
 		LoginPayload:    func() *waWa6.ClientPayload { return s.clientPayload(device) },
 	})
@@ -60,6 +61,7 @@ func (s *Session) handleEvent(client *whatsmeow.Client, event any) (ok bool) {
 	if !current {
 		return false
 	}
+	s.notePhone(event)
 	switch e := event.(type) {
 	case *events.Message:
 		if addr.IsPublic(e.Info.Chat) {

@@ -24,6 +24,7 @@ type pairer struct {
 	conn          *conn.Conn
 	state         *stateTracker
 	autoConfirmed atomic.Bool // the session confirmed the last pairing's passkey automatically
+	refused       atomic.Bool // allowLink has refused a phone on this connection
 }
 
 const (
@@ -44,11 +45,14 @@ func phoneDigits(phone string) (string, error) {
 }
 
 // PairByCode requests a code for the user to type into the phone with the given number. It fails with ErrInvalidPhone,
-// ErrPasskeyPending, ErrNotReady if the session isn't waiting to be linked, or WhatsApp's rejection.
+// ErrWrongPhone, ErrPasskeyPending, ErrNotReady if the session isn't waiting to be linked, or WhatsApp's rejection.
 func (p *pairer) PairByCode(ctx context.Context, phone string) (account.Pairing, error) {
 	number, err := phoneDigits(phone)
 	if err != nil {
 		return account.Pairing{}, err
+	}
+	if !p.isExpected(number) {
+		return account.Pairing{}, account.ErrWrongPhone
 	}
 	if p.state.peek().Pairing.Method == account.ByPasskey {
 		return account.Pairing{}, account.ErrPasskeyPending

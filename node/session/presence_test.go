@@ -25,12 +25,13 @@ func (fx *fixture) rename(s *Session, name string) {
 	}
 }
 
-// Recipients see the account's name after the first login, a rename and a restart. The account never appears online,
-// which would silence its phone's notifications.
+// Recipients see the account's name after the first login, a rename and a restart. Without keep_active, the account never
+// appears online, which would silence its phone's notifications.
 func TestRecipientsSeeTheNameOfTheAccount(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
+	acct.settings.NoKeepActive = true
 	s := fx.pair(acct)
 	fx.rename(s, "phone")
 	wantName := func(key, want string) {
@@ -73,6 +74,7 @@ func TestPresenceFollowsSettings(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
+	acct.settings.NoKeepActive = true
 	s := fx.pair(acct)
 	fx.rename(s, "phone")
 	presences := func(detail string) (n int) {

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -8,6 +9,7 @@ import (
 
 	"go.mau.fi/whatsmeow/types"
 
+	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/emulator/stanza"
 	"session-manager/node/account"
@@ -112,4 +114,58 @@ func TestGroupChangesThatOnlyWhatsAppWebParsesAreReported(t *testing.T) {
 
 	fx.waitPayload(acct, account.EventGroupUpdate, map[string]string{"subject": `"News"`, "announce": "true", "description": `""`})
 	fx.waitPayload(acct, account.EventParticipants, map[string]string{"action": `"promote"`})
+}
+
+func TestMergedReceiptInAPrivateChatNamesItsMessage(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	fx.pair(acct)
+
+	for id, form := range map[string]struct{ stanza, list, user string }{
+		"3EB0BYMESSAGE": {list: "message_id", user: `,"type":"read"`},
+		"3EB0BYTYPE":    {stanza: `,"type":"read","t":"1700000000"`, list: "key"},
+	} {
+		fx.queueStanza(fmt.Sprintf(`{"tag":"receipt","attrs":{"id":"1","from":"jid:%s@lid"%s},"content":[
+			{"tag":"participants","attrs":{%q:%q},"content":[
+				{"tag":"user","attrs":{"jid":"jid:%[1]s:2@lid","t":"1700000000"}},
+				{"tag":"user","attrs":{"jid":"jid:%[1]s@lid","t":"1700000000"%[5]s}}]}]}`,
+			server.LIDOf(friend), form.stanza, form.list, id, form.user))
+		fx.waitDrained()
+
+		if got := slices.Collect(maps.Values(acct.bestAcks(id))); !slices.Equal(got, []account.Ack{account.AckRead}) {
+			t.Errorf("%s: got %v, want one person who has read it", id, got)
+		}
+	}
+	if got := acct.bestAcks("1"); len(got) > 0 {
+		t.Errorf("got %v under the stanza's ID", got)
+	}
+}
+
+func TestStanzaWithAnUnknownTagIsRejected(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t)
+	fx.pair(newFakeAccount(t))
+
+	fx.sendStanza(`{"tag":"novelty"}`) // it can't be answered
+	fx.sendStanza(`{"tag":"error","attrs":{"id":"1","from":"jid:s.whatsapp.net"}}`)
+	fx.queueStanza(`{"tag":"novelty","attrs":{"id":"2","from":"jid:status@broadcast","participant":"jid:1@lid","type":"media"}}`)
+	fx.waitDrained()
+
+	nacks := slices.DeleteFunc(fx.emu.Events(0), func(e referee.Event) bool { return e.Kind != referee.KindNack })
+	if len(nacks) != 1 || nacks[0].ID != "2" || nacks[0].Code != 488 || nacks[0].Detail != "novelty" {
+		t.Errorf("got %+v, want one rejection with 488", nacks)
+	}
+	if got := fx.counter("session_manager_unknown_stanzas_total"); got != 2 {
+		t.Errorf("counted %v stanzas, want 2", got)
+	}
+}
+
+// queueStanza is like sendStanza, but the stanza stays in the device's queue until it is acknowledged.
+func (fx *fixture) queueStanza(text string) {
+	fx.t.Helper()
+	var raw stanza.Raw
+	fx.must(json.Unmarshal([]byte(text), &raw))
+	_, err := fx.emu.SendStanza(server.RawStanza{Number: mine, Node: raw, Queue: true})
+	fx.must(err)
 }

@@ -68,6 +68,7 @@ type attentionBody struct {
 	Unlinked   *sampleBody[problemBody]        `json:"unlinked_accounts"`
 	Restricted *sampleBody[problemBody]        `json:"restricted_accounts"`
 	Offline    *sampleBody[problemBody]        `json:"offline_accounts"`
+	Phones     *sampleBody[problemBody]        `json:"offline_phones"`
 	Outboxes   *sampleBody[problemBody]        `json:"stuck_outboxes"`
 	Webhooks   *sampleBody[failingWebhookBody] `json:"failing_webhooks"`
 	Nodes      *sampleBody[missingNodeBody]    `json:"missing_nodes"`
@@ -184,6 +185,7 @@ func overview(ctx context.Context, req *call.Request, source Overviews) (call.Re
 	}
 	b := overviewBody{AsOf: rest.Time(o.AsOf), Attention: attentionBody{
 		Unlinked: sampleOf(o.Unlinked, limit, problemOf), Restricted: sampleOf(o.Restricted, limit, problemOf),
+		Phones:  sampleOf(o.OfflinePhones, limit, problemOf),
 		Offline: sampleOf(o.Offline, limit, problemOf), Outboxes: sampleOf(o.StuckOutboxes, limit, problemOf),
 		Paused: sampleOf(o.PausedOutboxes, limit, outboxProblemOf), Expiring: sampleOf(o.ExpiringBatches, limit, outboxProblemOf),
 		Failed: sampleOf(o.FailedMessages, limit, failuresOf),

@@ -150,6 +150,8 @@ func rejectPairing(req *call.Request, err error) call.Response {
 			"WhatsApp did not issue a pairing code for this number ("+strconv.Itoa(rejected.Code)+"); check the number and its country code")
 	case errors.Is(err, account.ErrInvalidPhone):
 		return req.Reject(codes.InvalidPhone)
+	case errors.Is(err, account.ErrWrongPhone):
+		return req.Reject(codes.WrongPhone)
 	case errors.Is(err, account.ErrAlreadyPaired):
 		return req.Reject(codes.AlreadyConnected, "The account is already linked; call POST /session/logout to unlink it")
 	case errors.Is(err, account.ErrStopped):

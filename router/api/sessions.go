@@ -54,6 +54,8 @@ type accountBody struct {
 	Desired     account.Desired   `json:"desired"`
 	// LastPhone is the number of an account that was unlinked, until it is linked again.
 	LastPhone string `json:"last_phone,omitempty"`
+	// PhoneSeenAt is the last sign of life from the phone of a linked account.
+	PhoneSeenAt *string `json:"phone_seen_at,omitempty"`
 	// OfflineSince and LinkedUntil are set for a paired account that is not connected.
 	OfflineSince *string `json:"offline_since,omitempty"`
 	LinkedUntil  *string `json:"linked_until,omitempty"` // when WhatsApp will unlink the device
@@ -83,11 +85,12 @@ func accountOf(a *Account) accountBody {
 		b.Desired = account.Stopped
 	}
 	if !snap.OfflineSince.IsZero() {
-		b.OfflineSince, b.LinkedUntil = rest.TimeOrNull(snap.OfflineSince), rest.TimeOrNull(snap.OfflineSince.Add(account.MaxDeviceOffline))
+		b.OfflineSince, b.LinkedUntil = rest.TimeOrNull(snap.OfflineSince), rest.TimeOrNull(snap.LinkedUntil())
 	}
 	if len(snap.Phone) > 1 {
 		digits := snap.Phone[1:]
 		b.Phone = &digits
+		b.PhoneSeenAt = rest.TimeOrNull(snap.Activity.PhoneSeenAt)
 	} else {
 		b.LastPhone = strings.TrimPrefix(snap.LastPhone, "+")
 	}

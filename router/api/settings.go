@@ -60,10 +60,12 @@ func settingsWithWarning(set account.Settings, warning string) call.Response {
 		Label       *string `json:"label"`
 		Previews    bool    `json:"link_previews"`
 		PauseBot    int     `json:"pause_bot_minutes"`
+		linkingBody
 		rulesBody
 		Warning string `json:"warning,omitempty"`
 	}{rest.OrNull(account.RedactProxy(set.Proxy)), rest.OrNull(set.DeviceName), set.RejectCalls, set.RejectCallsText, set.MarkRead,
-		set.SendPace, account.HistoryNone, rest.OrNull(set.Label), set.LinkPreviews, set.PauseBotMinutes, showRules(&set.Rules), warning}
+		set.SendPace, account.HistoryNone, rest.OrNull(set.Label), set.LinkPreviews, set.PauseBotMinutes,
+		showLinking(&set), showRules(&set.Rules), warning}
 	if set.History != "" {
 		body.History = set.History
 	}
@@ -73,7 +75,7 @@ func settingsWithWarning(set account.Settings, warning string) call.Response {
 // ErrInvalidSettings means that a request to change settings has an unknown field.
 var ErrInvalidSettings = fmt.Errorf("%w: the body is a JSON object of proxy, device_name, reject_calls, reject_calls_text, mark_read, "+
 	"send_pace_ms, history, label, link_previews, outbox_pace_ms, sending_hours, new_chats_per_day, opt_out_keywords, "+
-	"opt_in_keywords, opt_out_reply, reply_after_opt_out, pause_bot_minutes", account.ErrInvalidSetting)
+	"opt_in_keywords, opt_out_reply, reply_after_opt_out, pause_bot_minutes, keep_active, expected_phone", account.ErrInvalidSetting)
 
 // ParseSettings parses a patch of an account's settings. null restores a default, and absent fields are unchanged.
 // Sending back the masked proxy URL keeps its password.
@@ -94,6 +96,12 @@ func ParseSettings(body []byte) (func(*account.Settings) error, error) {
 		for name, value := range in {
 			if setRule := ruleSetters[name]; setRule != nil {
 				if err := setRule(&set.Rules, name, value); err != nil {
+					return err
+				}
+				continue
+			}
+			if setLinking := linkingSetters[name]; setLinking != nil {
+				if err := setLinking(set, name, value); err != nil {
 					return err
 				}
 				continue

@@ -49,16 +49,18 @@ func (c *Container) setLast(snapshot sql.NullString, readyUntil sql.NullInt64) {
 	c.last = last
 }
 
-// setLinkTimes is like setLast for a linked account, whose session needs only the times that an unfinished history import depends on.
+// setLinkTimes is like setLast for a linked account, whose session needs only the times that outlast an owner.
 func (c *Container) setLinkTimes(snapshot sql.NullString) {
 	var stored, last account.Snapshot
 	_ = json.Unmarshal([]byte(snapshot.String), &stored) // without a snapshot, the times stay zero
 	last.UnlinkedAt = stored.UnlinkedAt
 	last.RelinkedAt = stored.RelinkedAt
+	last.OfflineSince = stored.LastOnline()
+	last.Activity = stored.Activity
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.last == nil && !last.UnlinkedAt.IsZero() {
+	if c.last == nil && last != (account.Snapshot{}) {
 		c.last = &last
 	}
 }

@@ -88,6 +88,10 @@ type statusBody struct {
 	CodeActive bool `json:"pairing_code_active"`
 
 	BusinessName string `json:"business_name,omitempty"`
+
+	// PhoneEnding has only the last digits of the setting expected_phone, because the link may reach a stranger.
+	PhoneEnding string `json:"expected_phone_ending,omitempty"`
+	WrongPhone  bool   `json:"wrong_phone,omitempty"` // the last phone that tried to link had another number
 }
 
 // status handles GET /link/status. Like every request for the QR code, it starts a pairing and keeps it alive.
@@ -105,6 +109,11 @@ func (h *handler) status(ctx context.Context, v visit) call.Response {
 	}
 	body := statusBody{State: "waiting", BusinessName: v.token.BusinessName}
 	body.CodeActive = snap.Pairing.Method == account.ByPhoneCode && time.Now().Before(snap.Pairing.Expires)
+	if body.PhoneEnding, err = h.phoneEnding(ctx, v); err != nil {
+		return unavailable(v.Request)
+	}
+	body.WrongPhone = body.PhoneEnding != "" && snap.Unlinked.Code == codes.WrongPhone.Name
+
 	switch {
 	case code.Status == http.StatusOK:
 		image, err := h.QRImage(string(code.Body))
@@ -118,6 +127,18 @@ func (h *handler) status(ctx context.Context, v visit) call.Response {
 		body.State = "blocked"
 	}
 	return call.JSON(http.StatusOK, body)
+}
+
+// phoneEnding returns the last digits of the only number that may be linked, or "" if any may.
+func (h *handler) phoneEnding(ctx context.Context, v visit) (string, error) {
+	const digits = 4
+	store := h.Settings()
+	if store == nil {
+		return "", rest.ErrStarting
+	}
+
+	set, err := store.Settings(ctx, v.Cliente)
+	return set.ExpectedPhone[max(0, len(set.ExpectedPhone)-digits):], err
 }
 
 // snapshot returns the state that the account's owner has last saved.
@@ -161,6 +182,8 @@ func (h *handler) pairingCode(ctx context.Context, v visit) call.Response {
 	switch rejection.Code {
 	case codes.InvalidPhone.Name, codes.NotOnWhatsApp.Name:
 		return v.Reject(codes.InvalidPhone)
+	case codes.WrongPhone.Name:
+		return v.Reject(codes.WrongPhone)
 	case codes.AlreadyConnected.Name:
 		return v.Reject(codes.LinkUsed)
 	case codes.PasskeyRequired.Name:

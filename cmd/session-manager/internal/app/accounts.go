@@ -139,6 +139,7 @@ func (a accountLister) describe(e *account.Record) api.Account {
 func withoutSession(last *account.Snapshot) account.Snapshot {
 	snapshot := account.Snapshot{
 		State: account.NotInitialized, Name: last.Name, LID: last.LID, Unlinked: last.Unlinked, LastPhone: last.LastPhone, Fetches: last.Fetches,
+		Activity: last.Activity,
 	}
 	// Any request for an unlinked account starts a pairing. The end of that pairing must not hide why the account was unlinked.
 	if last.Unlinked.Code == "" && (last.State == account.QRRequired || last.Pairing.Method != "") {

@@ -140,6 +140,10 @@ func addToOverview(o *account.Overview, a *api.Account, limitedUntil time.Time) 
 		return
 	}
 	o.States[a.State]++
+	if a.Activity.PhoneOffline && a.Phone != "" && !a.Stopped {
+		o.OfflinePhones.Add(account.Problem{Cliente: int64(a.Cliente), Label: a.Label, Since: a.Activity.PhoneSilentSince()})
+	}
+
 	p := account.Problem{Cliente: int64(a.Cliente), Label: a.Label, Reason: a.Problem().Message}
 	switch {
 	case a.Stopped:

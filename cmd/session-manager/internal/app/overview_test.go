@@ -43,6 +43,21 @@ func TestOverviewListsAccountsThatNeedAttention(t *testing.T) {
 	}
 }
 
+func TestOverviewListsOfflinePhonesEvenDuringAFailover(t *testing.T) {
+	t.Parallel()
+	seen := time.Now().AddDate(0, 0, -11)
+	o := &account.Overview{States: make(map[account.State]int)}
+	for _, isOffline := range []bool{true, false} {
+		snapshot := withoutSession(&account.Snapshot{Activity: account.Activity{PhoneSeenAt: seen, PhoneOffline: isOffline}})
+		snapshot.Phone = "+1"
+		addToOverview(o, &api.Account{Cliente: 51, Snapshot: snapshot}, time.Time{})
+	}
+
+	if got := o.OfflinePhones; got.Total != 1 || !got.Items[0].Since.Equal(seen) {
+		t.Errorf("got %+v, want one phone", got)
+	}
+}
+
 func TestOverviewIsReusedInProportionToItsCost(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		cache := newOverviewCache()

@@ -49,6 +49,7 @@ export const eventTypes: INodePropertyOptions[] = [
   { name: 'Message Sent', value: 'message.sent' },
   { name: 'Message Starred', value: 'message.starred' },
   { name: 'Message Undecryptable', value: 'message.undecryptable' },
+  { name: 'Phone Offline or Back', value: 'session.phone' },
   { name: 'Poll Vote Changed', value: 'poll.vote' },
   { name: 'Profile Updated', value: 'profile.update' },
   { name: 'Scheduled Message Failed', value: 'outbox.failed' },

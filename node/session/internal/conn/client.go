@@ -26,6 +26,8 @@ type Hooks struct {
 	GroupsOutdated func()
 	// DeviceSaved is called with the account's name whenever whatsmeow saves the device.
 	DeviceSaved func(client *whatsmeow.Client, name string)
+	// AllowLink reports whether the phone with this number may link the device. Nothing of the phone has been stored yet.
+	AllowLink func(number string) bool
 	// AllowResend reports whether whatsmeow may send a message again in response to a retry receipt.
 	AllowResend func(client *whatsmeow.Client, receipt *events.Receipt, id types.MessageID, m *waE2E.Message) bool
 	// LoginPayload returns what the client sends in its handshake.
@@ -41,8 +43,10 @@ func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client
 	}
 	closing := make(CloseReason, 1)
 	acks := &receiptAcks{conn: c, waitForStored: hooks.WaitForReceipts}
-	client := whatsmeow.NewClient(device, stanzaLog{log, func(n *waBinary.Node) {
+	var client *whatsmeow.Client
+	client = whatsmeow.NewClient(device, stanzaLog{log, func(n *waBinary.Node) {
 		closing.Record(n)
+		c.rejectUnknown(client, n)
 		adaptStanza(n)
 		acks.remember(n)
 		hooks.Stanza(n)
@@ -63,6 +67,7 @@ func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client
 	client.EnableDecryptedEventBuffer = true
 	client.UseRetryMessageStore = true
 	client.SendReportingTokens = true
+	client.PrePairCallback = func(jid types.JID, _, _ string) bool { return hooks.AllowLink(jid.User) }
 	client.PreRetryCallback = func(receipt *events.Receipt, id types.MessageID, count int, m *waE2E.Message) bool {
 		return hooks.AllowResend(client, receipt, id, m) && keepSecretInRetry(receipt, id, count, m)
 	}
@@ -75,9 +80,14 @@ func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client
 		}
 
 		stanza := acks.take(receipt)
-		c.correctReceipt(receipt)
-		if handled := hooks.Event(client, event); !handled || stanza == nil {
-			return handled
+		for _, part := range c.splitReceipt(receipt, stanza) {
+			c.correctReceipt(part)
+			if !hooks.Event(client, part) {
+				return false
+			}
+		}
+		if stanza == nil || receipt.IsFromMe { // the handler stores the account's own receipts before it returns
+			return true
 		}
 		acks.acknowledgeLater(client, stanza, len(receipt.MessageIDs))
 		return false

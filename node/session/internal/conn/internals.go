@@ -38,10 +38,10 @@ func SendUnifiedSession(client *whatsmeow.Client) {
 	client.DangerousInternals().SendUnifiedSession()
 }
 
-// sendAck acknowledges a stanza.
-func sendAck(connCtx context.Context, client *whatsmeow.Client, stanza *waBinary.Node) {
+// sendAck acknowledges a stanza. A code other than 0 rejects it.
+func sendAck(connCtx context.Context, client *whatsmeow.Client, stanza *waBinary.Node, code int) {
 	//lint:ignore SA1019 whatsmeow acknowledges a stanza only when its handler returns
-	client.DangerousInternals().SendAck(connCtx, stanza, 0)
+	client.DangerousInternals().SendAck(connCtx, stanza, code)
 }
 
 // MediaHosts returns the media hosts that the account may use, and the token for uploads. If renew is set, it bypasses whatsmeow's cache.

@@ -52,7 +52,7 @@ func (a *receiptAcks) remember(stanza *waBinary.Node) {
 	id, _ := stanza.Attrs["id"].(string)
 	from, _ := stanza.Attrs["from"].(types.JID)
 	kind, _ := stanza.Attrs["type"].(string)
-	if from.Server != types.HiddenUserServer && from.Server != types.DefaultUserServer || kind == string(types.ReceiptTypeRetry) {
+	if !isFromPerson(stanza) || kind == string(types.ReceiptTypeRetry) {
 		return
 	}
 
@@ -64,7 +64,7 @@ func (a *receiptAcks) remember(stanza *waBinary.Node) {
 	a.stanzas[receiptKey{id, from, types.ReceiptType(kind)}] = stanza
 }
 
-// take returns the stanza of an event, or nil if whatsmeow is to acknowledge it.
+// take returns the stanza of an event, or nil if remember didn't keep it.
 func (a *receiptAcks) take(e *events.Receipt) *waBinary.Node {
 	key := receiptKey{e.MessageIDs[0], e.Sender, e.Type}
 	a.mu.Lock()
@@ -72,9 +72,6 @@ func (a *receiptAcks) take(e *events.Receipt) *waBinary.Node {
 
 	stanza := a.stanzas[key]
 	delete(a.stanzas, key)
-	if e.IsFromMe { // its handler has stored it
-		return nil
-	}
 	return stanza
 }
 
@@ -105,7 +102,7 @@ func (a *receiptAcks) run(client *whatsmeow.Client) {
 		}
 		for _, r := range list {
 			if r.connCtx.Err() == nil { // otherwise the next connection gets the receipt again
-				sendAck(r.connCtx, client, r.stanza)
+				sendAck(r.connCtx, client, r.stanza, 0)
 			}
 		}
 	}

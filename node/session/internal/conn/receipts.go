@@ -12,6 +12,8 @@ import (
 // people. In the other, <participants message_id="ID"> gives each person a type. whatsmeow reads only the first. So the second is
 // rewritten into the first before whatsmeow sees it, with the type after the ID, and the events are corrected afterwards. That keeps
 // these receipts in whatsmeow's queue, and acknowledges them only after they are handled.
+//
+// In a private chat, whatsmeow reads neither form, and reports the stanza's own ID. splitReceipt replaces that event.
 
 // typeSeparator separates the ID from the type in a rewritten key. No message ID contains it.
 const typeSeparator = "\x00"
@@ -23,7 +25,12 @@ func adaptReceipt(stanza *waBinary.Node) {
 		return
 	}
 
-	participants := stanza.GetChildByTag("participants")
+	participants, isMerged := stanza.GetOptionalChildByTag("participants")
+	if isMerged && isFromPerson(stanza) {
+		setDefault(stanza, "t", "0") // whatsmeow requires it, but each user has a time
+		return
+	}
+
 	id, ok := participants.Attrs["message_id"].(string)
 	if !ok {
 		return
@@ -35,6 +42,43 @@ func adaptReceipt(stanza *waBinary.Node) {
 		lists = append(lists, waBinary.Node{Tag: "participants", Attrs: waBinary.Attrs{"key": key}, Content: []waBinary.Node{user}})
 	}
 	stanza.Content = lists
+}
+
+// isFromPerson reports whether a stanza belongs to a private chat.
+func isFromPerson(stanza *waBinary.Node) bool {
+	from, _ := stanza.Attrs["from"].(types.JID)
+	return from.Server == types.HiddenUserServer || from.Server == types.DefaultUserServer
+}
+
+// splitReceipt returns an event for each device in a merged receipt of a private chat, and otherwise only e. stanza may be nil.
+func (c *Conn) splitReceipt(e *events.Receipt, stanza *waBinary.Node) (parts []*events.Receipt) {
+	if stanza == nil {
+		return []*events.Receipt{e}
+	}
+	participants, isMerged := stanza.GetOptionalChildByTag("participants")
+	if !isMerged {
+		return []*events.Receipt{e}
+	}
+
+	id, hasTypes := participants.Attrs["message_id"].(string)
+	if !hasTypes {
+		id, _ = participants.Attrs["key"].(string)
+	}
+	for _, user := range participants.GetChildrenByTag("user") {
+		attrs := user.AttrGetter()
+		part := *e
+		part.MessageIDs = []types.MessageID{id}
+		part.Sender = attrs.JID("jid")
+		part.IsFromMe = c.IsOwn(part.Sender)
+		part.Timestamp = attrs.UnixTime("t")
+		if hasTypes {
+			part.Type = types.ReceiptType(attrs.OptionalString("type"))
+		}
+		if id != "" && attrs.OK() {
+			parts = append(parts, &part)
+		}
+	}
+	return parts
 }
 
 // correctReceipt completes what whatsmeow has read from a receipt.

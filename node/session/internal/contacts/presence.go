@@ -24,6 +24,7 @@ type Presence struct {
 	mu           sync.Mutex      // guards the fields below; acquired before conn's lock
 	subscribedOn context.Context // the connection on which the subscriptions were made
 	subscribed   map[string]bool // the JIDs with a subscription
+	onlineOn     context.Context // the connection on which GoOnline is in effect, if any
 }
 
 // NewPresence returns the Presence of an account.
@@ -38,31 +39,74 @@ type presenceState struct {
 }
 
 // Announce sends the account's name and presence. Recipients see "-" for an account that has never sent them. The
-// presence is "unavailable" unless the settings ask for online, because being online silences the phone's
+// presence is "unavailable" unless the settings or GoOnline ask for online, because being online silences the phone's
 // notifications.
 //
 // Announce runs after each login and when the name or the settings change, possibly concurrently. WhatsApp keeps the
 // last value that it receives, so Announce repeats until it has sent the current state. A new device has no name until
 // its phone has shared the settings.
-func (p *Presence) Announce(connCtx context.Context, client *whatsmeow.Client) {
+func (p *Presence) Announce(connCtx context.Context, client *whatsmeow.Client) (isOnline bool) {
 	for sent := (presenceState{}); ; {
-		current := presenceState{online: p.conn.Settings().Online, name: p.conn.Current().Name}
+		current := presenceState{online: p.wantsOnline(connCtx), name: p.conn.Current().Name}
 		if current.name == "" || current == sent {
-			return
+			return sent.online
 		}
 		state := types.PresenceUnavailable
 		if current.online {
 			state = types.PresenceAvailable
 		}
-		client.SetForceActiveDeliveryReceipts(current.online) // as SendPresence does
+		client.SetForceActiveDeliveryReceipts(p.conn.Settings().Online) // as SendPresence does; GoOnline doesn't change receipts
 		if err := conn.SendPresence(connCtx, client, waBinary.Attrs{"type": string(state), "name": current.name}); err != nil {
-			return // the connection has ended; the next login announces again
+			return false // the connection has ended; the next login announces again
 		}
 		if current.online {
 			conn.SendUnifiedSession(client)
 		}
 		sent = current
 	}
+}
+
+func (p *Presence) wantsOnline(connCtx context.Context) bool {
+	settings := p.conn.Settings()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return settings.Online || p.onlineOn == connCtx && !settings.NoKeepActive
+}
+
+// GoOnline shows the account as online until Restore, a change of the settings or the end of the connection. It returns false if the
+// settings forbid that, or if nothing could be sent.
+func (p *Presence) GoOnline(connCtx context.Context, client *whatsmeow.Client) bool {
+	if settings := p.conn.Settings(); settings.NoKeepActive {
+		return settings.Online
+	}
+
+	p.mu.Lock()
+	p.onlineOn = connCtx
+	p.mu.Unlock()
+
+	if p.Announce(connCtx, client) {
+		return true
+	}
+	p.endOnline(connCtx)
+	return false
+}
+
+// Restore returns to the configured presence after GoOnline.
+func (p *Presence) Restore(connCtx context.Context, client *whatsmeow.Client) {
+	if p.endOnline(connCtx) && connCtx.Err() == nil {
+		p.Announce(connCtx, client)
+	}
+}
+
+// endOnline ends the effect of GoOnline on a connection, and reports whether there was one.
+func (p *Presence) endOnline(connCtx context.Context) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.onlineOn != connCtx {
+		return false
+	}
+	p.onlineOn = nil
+	return true
 }
 
 // subscribeInterval spaces out subscriptions, so that 500 of them don't look like abuse.
@@ -137,6 +181,7 @@ func (p *Presence) nextChange(connCtx context.Context) (person string, subscribe
 func (p *Presence) ApplySettings() {
 	current := p.conn.Current()
 	client, connCtx := current.Client, current.ConnCtx
+	p.endOnline(connCtx)                      // the caller may have asked to be offline
 	if client != nil && client.IsLoggedIn() { // otherwise the next login applies them
 		p.Announce(connCtx, client)
 		p.Subscribe(connCtx, client)

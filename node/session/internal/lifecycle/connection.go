@@ -51,6 +51,7 @@ func (m *Machine) connectionEvent(now time.Time, e Event) []Effect {
 		}
 		return m.awaitUser(now, account.Pairing{Method: account.ByPasskey, Stage: stage, Code: e.Code, Expires: now.Add(passkeyTTL)})
 	case Scanned:
+		m.snapshot.Activity = account.Activity{}
 		m.paired, m.unproven, m.interrupted, m.snapshot.Unconfirmed, m.snapshot.LastError = true, true, false, false, account.ErrorInfo{}
 		m.snapshot.Unlinked, m.snapshot.LastPhone = account.ErrorInfo{}, ""
 		if m.renewal {
@@ -68,6 +69,7 @@ func (m *Machine) connectionEvent(now time.Time, e Event) []Effect {
 		}
 		m.renewal = true // Scanned will arrive later, from another goroutine
 	case LoggedIn:
+		m.beginActivity(now)
 		if m.unproven && !m.snapshot.UnlinkedAt.IsZero() {
 			m.snapshot.RelinkedAt = now
 		}

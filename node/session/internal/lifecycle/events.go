@@ -30,6 +30,7 @@ type (
 		UnlinkedAt   time.Time
 		RelinkedAt   time.Time
 		Fetches      int
+		Activity     account.Activity
 	}
 	// CodeFetched reports that a caller fetched the QR code.
 	CodeFetched struct{}

@@ -129,6 +129,9 @@ func (m *Machine) step(now time.Time, e Event) []Effect {
 	case Restored:
 		m.restore(e)
 		return nil
+	case Announced, PhoneSeen, PhonePinged, PhoneReported:
+		m.recordActivity(now, e)
+		return nil
 	case CodeFetched:
 		m.snapshot.Fetches = min(m.snapshot.Fetches+1, account.ConfirmingFetches)
 		return nil
@@ -166,6 +169,7 @@ func (m *Machine) step(now time.Time, e Event) []Effect {
 	case Deleting:
 		switch e := e.(type) {
 		case Deleted:
+			m.snapshot.Activity = account.Activity{}
 			if m.paired && !m.unproven {
 				m.snapshot.UnlinkedAt = cmp.Or(m.snapshot.OfflineSince, now)
 			}

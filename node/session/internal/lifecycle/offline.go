@@ -28,6 +28,7 @@ func (m *Machine) restore(e Restored) {
 	m.snapshot.UnlinkedAt = cmp.Or(m.snapshot.UnlinkedAt, e.UnlinkedAt)
 	m.snapshot.RelinkedAt = cmp.Or(m.snapshot.RelinkedAt, e.RelinkedAt)
 	m.snapshot.Fetches = max(m.snapshot.Fetches, e.Fetches)
+	m.snapshot.Activity = cmp.Or(m.snapshot.Activity, e.Activity)
 	if m.snapshot.Unlinked.Code == "" && m.snapshot.State != account.Ready {
 		m.snapshot.Unlinked, m.snapshot.LastPhone = e.Unlinked, e.LastPhone
 	}

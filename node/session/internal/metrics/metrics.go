@@ -19,6 +19,7 @@ type Metrics struct {
 	SlowStops           prometheus.Counter
 	Panics              prometheus.Counter
 	Warnings            prometheus.Counter
+	UnknownStanzas      prometheus.Counter
 	Rests               prometheus.Counter
 	Restrictions        *prometheus.CounterVec // by WhatsApp's code
 	Reachable           prometheus.Gauge
@@ -59,6 +60,8 @@ func New(r prometheus.Registerer, sendOutcomes []string) *Metrics {
 		Warnings: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "session_manager_whatsmeow_warnings_total",
 			Help: "Warnings of the WhatsApp library. A lasting rise on all nodes suggests that WhatsApp has changed its protocol."}),
+		UnknownStanzas: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "session_manager_unknown_stanzas_total", Help: "Stanzas from WhatsApp with a tag that this release doesn't know."}),
 		Rests: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "session_manager_crash_rests_total",
 			Help: "Accounts that were paused because data sent to them had crashed a node."}),
@@ -80,7 +83,7 @@ func New(r prometheus.Registerer, sendOutcomes []string) *Metrics {
 	for _, label := range sendOutcomes { // increase() would miss the first send of a series that starts at 1
 		m.Sends.WithLabelValues(label)
 	}
-	r.MustRegister(m.States, m.Logins, m.Sends, m.Rejections, m.Incoming, m.Retries, m.Unanswered,
+	r.MustRegister(m.States, m.Logins, m.Sends, m.Rejections, m.Incoming, m.Retries, m.Unanswered, m.UnknownStanzas,
 		m.SlowStops, m.Panics, m.Warnings, m.Rests, m.Restrictions, m.Reachable, m.Conversions, m.ConversionsWaiting)
 	return m
 }
