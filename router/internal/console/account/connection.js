@@ -6,6 +6,7 @@ import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
 import {href} from "../lib/route.js";
 import {Button, Card, Empty, Facts} from "../lib/ui.js";
+import {ExpectedPhone} from "./expectedphone.js";
 import {HostedLink} from "./hostedlink.js";
 import {Pairing} from "./pairing.js";
 
@@ -23,6 +24,7 @@ export function Connection({me, cliente, query, account, isMissing, changes, ref
   }
   const isLinking = account ? needsPhone(account) : isMissing;
   return html`
+    ${isLinking && me.may("control") && html`<${ExpectedPhone} cliente=${cliente} lastPhone=${account?.last_phone} />`}
     ${isLinking && html`<${Pairing} me=${me} cliente=${cliente} progress=${account?.pairing} refresh=${refresh} />`}
     ${(isLinking || !me.may("read")) && me.may("control") && html`<${HostedLink} cliente=${cliente} />`}
     ${account && !isLinking && html`<div class="columns account-cards">
@@ -55,6 +57,7 @@ function Details({account: a}) {
     [t("Restricted since"), when(a.restriction?.since)],
     [t("Stays linked until"), when(a.linked_until)],
     [t("Phone number"), formatPhone(a.phone)],
+    [t("Phone last seen"), when(a.phone_seen_at)],
     [t("WhatsApp name"), a.name],
     ["LID", a.lid],
     [t("Node"), a.owner],

@@ -9,6 +9,9 @@ export default {
   "Account deleted.": "Cuenta eliminada.",
   "Account deleted. API keys still name its ID.": "Cuenta eliminada. Todavía hay claves de API con su ID.",
   "Account stopped.": "Cuenta detenida.",
+  "Allow any number": "Permitir cualquier número",
+  "Allow only this number": "Permitir solo este número",
+  "Allowed number": "Número permitido",
   "Batches": "Lotes",
   "Code confirmed.": "Código confirmado.",
   "Connected since": "Conectada desde",
@@ -52,12 +55,14 @@ export default {
   "Nothing is sent or received until you start it again. WhatsApp holds incoming messages, but unlinks the account after 30 days.":
     "No enviará ni recibirá nada hasta que la inicies. WhatsApp conserva los mensajes entrantes, pero la desvincula a los 30 días.",
   "Offline since": "Sin conexión desde",
+  "Only {phone} can be linked.": "Solo se puede vincular {phone}.",
   "Open WhatsApp on your phone.": "Abre WhatsApp en tu teléfono.",
   "Opt-outs": "Bajas",
   "Or link with a phone number": "O vincula con un número de teléfono",
   "Outbox|tab": "Salida",
   "Passkey response": "Respuesta de la llave de acceso",
   "Paste the response below.": "Pega la respuesta abajo.",
+  "Phone last seen": "Última señal del teléfono",
   "Phone": "Teléfono",
   "Phone number": "Número de teléfono",
   "Phone unlinked.": "Teléfono desvinculado.",
@@ -94,6 +99,8 @@ export default {
   "This API key would also work for the next account with the ID {id}.":
     "Esta clave de API también serviría para la próxima cuenta con el ID {id}.",
   "This account doesn't exist yet": "Esta cuenta aún no existe",
+  "This account was linked to {phone}. If another phone scans the code, the account receives that phone's messages.":
+    "Esta cuenta estaba vinculada a {phone}. Si otro teléfono escanea el código, la cuenta recibirá los mensajes de ese teléfono.",
   "This code has expired. Get a new one.": "El código venció. Solicita uno nuevo.",
   "This response isn't valid. Run the script again and paste the result.":
     "La respuesta no es válida. Vuelve a ejecutar el script y pega el resultado.",

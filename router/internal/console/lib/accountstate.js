@@ -37,6 +37,7 @@ const codes = {
   TOO_MANY_LOGINS: t("Too many connection attempts. The account will retry automatically."),
   CRASHED: t("Data sent to this account crashed a node, so the account is paused. Other accounts keep running."),
   PAIRING_INTERRUPTED: t("Linking was interrupted by a node or network failure. Link the phone again."),
+  WRONG_PHONE: t("A phone with another number was refused. Link the allowed number, or allow any number."),
   STREAM_REPLACED: t("Another program is using this account's credentials. Stop that program."),
   LOGOUT_NOT_CONFIRMED: t("If this device still appears under Linked devices on the phone, remove it there."),
   STORE_OLD_COPY: t("The database is an old copy. An operator must accept it, as described in the backup guide."),

@@ -4,6 +4,8 @@ export default {
   "1 webhook is failing": "1 webhook está fallando",
   "A backup was restored while the message was due, so it may have arrived.":
     "Se restauró una copia de seguridad cuando tocaba enviar el mensaje, así que puede haber llegado.",
+  "A phone with another number was refused. Link the allowed number, or allow any number.":
+    "Se rechazó un teléfono con otro número. Vincula el número permitido o permite cualquier número.",
   "Account {n}": "Cuenta {n}",
   "Another program is using this account's credentials. Stop that program.":
     "Otro programa está usando las credenciales de esta cuenta. Detén ese programa.",

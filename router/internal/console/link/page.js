@@ -18,6 +18,7 @@ const supported = tags => /** @type {State["language"]} */ (tags.map(tag => tag.
 const state = {
   language: supported(navigator.languages),
   sender: "",
+  ending: "",
   screen: token ? "loading" : "incomplete",
   method: matchMedia("(pointer: coarse) and (max-width: 600px)").matches ? "code" : "qr", // a phone can't scan its own screen
   qr: null, code: null, isRequesting: false, isCopied: false, codeError: null, trouble: null,
@@ -93,7 +94,8 @@ async function poll() {
   if (status.state === "qr" && !status.pairing_code_active && state.code && state.code.received < started) endCode();
   update({
     screen: status.state === "passkey" || status.state === "blocked" ? status.state : "linking",
-    sender: status.business_name ?? "", qr: status.qr ?? null, trouble: Date.now() - lastProgress > slowAfter ? "slow" : null,
+    sender: status.business_name ?? "", ending: status.expected_phone_ending ?? "", qr: status.qr ?? null,
+    trouble: Date.now() - lastProgress > slowAfter ? "slow" : status.wrong_phone ? "wrongPhone" : null,
   });
 }
 
@@ -103,7 +105,9 @@ function endCode() {
 }
 
 /** @type {Record<string, State["codeError"]>} */
-const codeErrors = {INVALID_PHONE: "badPhone", TOO_MANY_PAIRING_CODES: "noMoreCodes", WHATSAPP_RATE_LIMITED: "tooFast"};
+const codeErrors = {
+  INVALID_PHONE: "badPhone", WRONG_PHONE: "wrongNumber", TOO_MANY_PAIRING_CODES: "noMoreCodes", WHATSAPP_RATE_LIMITED: "tooFast",
+};
 
 /** @param {Event} event */
 async function requestCode(event) {

@@ -7,6 +7,7 @@ import {texts} from "./texts.js";
  * @typedef {object} State
  * @property {import("./texts.js").Language} language
  * @property {string} sender The name of the business that sent the link, or "".
+ * @property {string} ending The last digits of the only number that can be linked, or "".
  * @property {"linking" | keyof typeof icons} screen
  * @property {"qr" | "code"} method
  * @property {string | null} qr The data URL of the current QR code.
@@ -79,6 +80,8 @@ export function render(state) {
   }
   element("sender").hidden = !state.sender;
   setText("sender", t.sender.replace("{name}", () => `\u2068${state.sender}\u2069`)); // the marks keep the name's direction to itself
+  element("expected").hidden = !state.ending;
+  setText("expected", t.expected.replace("{digits}", state.ending));
   element("by-qr").setAttribute("aria-pressed", String(method === "qr"));
   element("by-code").setAttribute("aria-pressed", String(method === "code"));
   setText("trouble", state.trouble ? t[state.trouble] : "");
@@ -89,7 +92,7 @@ export function render(state) {
   if (qr && element("qr").getAttribute("src") !== qr) element("qr").setAttribute("src", qr);
 
   element("ask").hidden = method !== "code" || Boolean(code);
-  element("phone").setAttribute("aria-invalid", String(state.codeError === "badPhone"));
+  element("phone").setAttribute("aria-invalid", String(state.codeError === "badPhone" || state.codeError === "wrongNumber"));
   setText("phone-error", state.codeError ? t[state.codeError] : "");
   setText("get-code", state.isRequesting ? t.gettingCode : t.getCode);
   element("get-code").setAttribute("aria-disabled", String(state.isRequesting));

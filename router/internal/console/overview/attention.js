@@ -71,6 +71,9 @@ function groupsOf(a, cluster) {
       ...ofAccounts(a.unlinked_accounts, "connection", account => [t("{account} was unlinked", {account})])},
     {icon: "phone", tone: "bad", action: t("View account"),
       ...ofAccounts(a.offline_accounts, "connection", account => [t("{account} is offline", {account})])},
+    {icon: "phone", tone: "warn", action: t("View account"),
+      ...ofAccounts(a.offline_phones ?? {total: 0, items: []}, "connection", account =>
+        [t("The phone of {account} seems to be offline", {account}), t("Open WhatsApp on it. After 14 days, the account is unlinked.")])},
     {icon: "webhook", tone: "warn", action: t("View webhooks"), total: webhooks.total, entries: webhooks.items.map(ofWebhook)},
     {icon: "clock", tone: "warn", action: t("View outbox"), ...ofAccounts(a.stuck_outboxes, "outbox", (account, p) =>
       [t("The outbox of {account} is stuck", {account}), t("Messages waiting: {n}", {n: formatCount(p.waiting ?? 0)})])},

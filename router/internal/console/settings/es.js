@@ -4,6 +4,7 @@ export default {
     "Quien envía solo una palabra clave entra en la lista de bajas o sale de ella. Se ignoran mayúsculas, acentos y puntuación.",
   "Allow link previews in Cloud API messages": "Permitir vistas previas de enlaces en los mensajes de la Cloud API",
   "Allow replies after an opt-out": "Permitir respuestas después de una baja",
+  "Allowed number": "Número permitido",
   "Applies the next time the account connects to WhatsApp. If you edit it, enter the password again.":
     "Se aplica la próxima vez que la cuenta se conecte a WhatsApp. Si lo editas, vuelve a ingresar la contraseña.",
   "Applies to replies from the phone and from this console. With 0, the bot is never paused automatically.":
@@ -12,6 +13,7 @@ export default {
   "Device name": "Nombre del dispositivo",
   "From|time": "Desde",
   "General": "General",
+  "Go online for five minutes a day": "Aparecer en línea cinco minutos al día",
   "Helps you recognize this account. It is never sent to WhatsApp.": "Te ayuda a reconocer esta cuenta. Nunca se envía a WhatsApp.",
   "How many chats with new people the account may start in any 24 hours.":
     "Cuántos chats con personas nuevas puede iniciar la cuenta en 24 horas.",
@@ -25,6 +27,7 @@ export default {
   "Mark incoming messages as read": "Marcar los mensajes recibidos como leídos",
   "New chats per day": "Chats nuevos por día",
   "No limit": "Sin límite",
+  "No other number can be linked. Include the country code.": "No se puede vincular ningún otro número. Incluye el código de país.",
   "One per line, such as START.": "Una por línea, por ejemplo ALTA.",
   "One per line, such as STOP. A line with commas is one phrase.": "Una por línea, por ejemplo BAJA. Una línea con comas es una frase.",
   "Opt-in keywords": "Palabras clave de alta",
@@ -47,11 +50,16 @@ export default {
   "Sent once to a person who opts out with a keyword.": "Se envía una vez a quien se da de baja con una palabra clave.",
   "Sent to each caller at most once an hour.": "Se envía a cada persona como máximo una vez por hora.",
   "Settings saved.": "Configuración guardada.",
+  "Staying linked": "Mantener la vinculación",
   "The phone shows it under Linked devices. Applies the next time you link a phone.":
     "El teléfono lo muestra en Dispositivos vinculados. Se aplica la próxima vez que vincules un teléfono.",
+  "This changes “last seen”, and the phone shows no notifications meanwhile.":
+    "Esto cambia la “última vez”, y el teléfono no muestra notificaciones mientras tanto.",
   "Time zone": "Zona horaria",
   "Until|time": "Hasta",
   "What the account does automatically.": "Lo que la cuenta hace automáticamente.",
   "WhatsApp may restrict a number that sends too fast or starts too many chats. Up to 50% random jitter is added to each pause.":
     "WhatsApp puede restringir un número que envía muy rápido o inicia demasiados chats. Cada pausa se alarga al azar hasta un 50 %.",
+  "WhatsApp unlinks a device that seems unused for about a month.":
+    "WhatsApp desvincula un dispositivo que parece no usarse durante cerca de un mes.",
 };

@@ -62,6 +62,17 @@ export const sections = [{
     history: data.has("history") ? "recent" : "none",
   }),
 }, {
+  id: "linking",
+  title: t("Staying linked"),
+  description: t("WhatsApp unlinks a device that seems unused for about a month."),
+  Fields: ({settings: s}) => html`
+    ${checkbox("keep_active", s.keep_active, t("Go online for five minutes a day"),
+      t("This changes “last seen”, and the phone shows no notifications meanwhile."))}
+    <${Field} label=${t("Allowed number")} optional hint=${t("No other number can be linked. Include the country code.")}>
+      ${input("expected_phone", s.expected_phone, {type: "tel"})}
+    <//>`,
+  read: data => ({keep_active: data.has("keep_active"), expected_phone: text(data, "expected_phone").trim() || null}),
+}, {
   id: "incoming",
   title: t("Incoming messages and calls"),
   description: t("What the account does automatically."),
