@@ -29,6 +29,7 @@ const stored = [
   "call.ended",
 ];
 const optional = [
+  "session.phone",
   "profile.update",
   "chat.update",
   "chat.cleared",
