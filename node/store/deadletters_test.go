@@ -60,7 +60,7 @@ func TestDeadLetters(t *testing.T) {
 			t.Errorf("marked %d before the second dead letter, want 1: %v", n, err)
 		}
 		n, last, err := s.Deliveries.Redrive(ctx, "wh_1", 0, 0, upTo)
-		if n != 3 || last != upTo || err != nil {
+		if n != 2 || last != upTo || err != nil { // the first one is no longer dead
 			t.Errorf("%d marked, up to %d, %v", n, last, err)
 		}
 		if n, _, err := s.Deliveries.Redrive(ctx, "wh_1", 0, last, upTo); n != 0 || err != nil {

@@ -122,21 +122,25 @@ func (q *AccountQueue) nextTries(webhook string, stored []account.Delivery) map[
 	}
 
 	var loaded map[int64]*delivery
-	if l := q.deliveryLane(webhook); l != nil {
+	l := q.deliveryLane(webhook)
+	if l != nil {
 		loaded = l.all
-		for _, d := range loaded {
-			if d.last != nil {
-				next[d.last] = l.notBefore(d.due)
-			} else if d.Tries > 0 {
-				next[q.lastAttempt(&d.Delivery)] = l.notBefore(d.due)
-			}
+	}
+	for _, d := range loaded {
+		if d.last != nil {
+			next[d.last] = l.notBefore(d.due)
 		}
 	}
 
+	// The others are listed only if the store has them, because the lane learns of an erasure only when a delivery is due.
 	for _, d := range stored {
 		current := cmp.Or(q.deliveries[deliveryKey{webhook, d.Sequence()}], &d)
-		if loaded[d.Sequence()] == nil && current.Tries > 0 && current.State.IsPending() {
+		switch inLane := loaded[d.Sequence()]; {
+		case current.Tries == 0 || !current.State.IsPending():
+		case inLane == nil:
 			next[q.lastAttempt(current)] = time.Time{}
+		case inLane.last == nil:
+			next[q.lastAttempt(current)] = l.notBefore(inLane.due)
 		}
 	}
 	return next

@@ -62,6 +62,32 @@ func TestAttemptsShowTheEventThatFailsAmongManyThatWork(t *testing.T) {
 	})
 }
 
+func TestErasedEventIsNeitherListedNorADeadLetter(t *testing.T) {
+	withCluster(t, func(t *testing.T, c *cluster) {
+		n := c.start(Timing{})
+		defer n.stop()
+		o := n.own(51)
+		id := n.addWebhook(51, hubURL, nil).ID
+		n.setHandler(rejectAcks)
+		o.store(account.EventAck, fields{})
+		time.Sleep(10 * time.Second)
+
+		c.fakeStore.mu.Lock()
+		c.logs[51] = nil
+		c.letters = nil
+		c.fakeStore.mu.Unlock()
+		o.ForgetAttempts()
+		if failed, _ := n.failedAttempts(id); len(failed) > 0 {
+			t.Errorf("the attempts are %+v", failed)
+		}
+
+		time.Sleep(time.Hour)
+		if dead, _ := c.fakeStore.DeadLetters(t.Context(), id, 51, 0, 10); len(dead) > 0 {
+			t.Errorf("the dead letters are %+v", dead)
+		}
+	})
+}
+
 func TestAttemptsListEveryEventThatIsRetried(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})

@@ -107,20 +107,20 @@ func (r *redrive) queueBatch(ctx context.Context) (complete bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if n > 0 {
+	if last > 0 { // even without a dead letter, because an earlier redrive may have ended before it notified the owners
 		r.mu.Lock()
 		r.n += n
 		r.mu.Unlock()
 		r.after = last
 		r.unnotified++
 	}
-	if r.unnotified >= redriveNotifyBatches || n == 0 && r.unnotified > 0 {
+	if r.unnotified >= redriveNotifyBatches || last == 0 && r.unnotified > 0 {
 		if err := r.notifyOwners(ctx); err != nil {
 			return false, err
 		}
 		r.unnotified = 0
 	}
-	return n == 0, nil
+	return last == 0, nil
 }
 
 // notifyOwners makes the owners of the webhook's accounts read the queued dead letters.

@@ -89,14 +89,11 @@ func (l *deliveryLane) send(w *worker, h *hook, d *delivery) bool {
 	case err != nil:
 		l.postpone(d)
 		return false
-	case len(events) == 0:
-		l.giveUp(w, d, "the event is no longer stored")
-		return true
-	case isBotPaused:
+	case len(events) == 0, isBotPaused: // missing events were erased, or have been counted as expired
 		l.complete(d)
 		return true
 	case d.Attempts >= l.policy(h).maxAttempts: // the limit was lowered
-		l.giveUp(w, d, d.Reason)
+		l.giveUp(w, d)
 		return true
 	}
 
@@ -161,9 +158,8 @@ func (l *deliveryLane) complete(d *delivery) {
 	l.putBack(d)
 }
 
-func (l *deliveryLane) giveUp(w *worker, d *delivery, reason string) {
+func (l *deliveryLane) giveUp(w *worker, d *delivery) {
 	d.State = account.DeliveryDead
-	d.Reason = reason
 	d.At = time.Now()
 	l.putBack(d)
 	w.recordDead(d)

@@ -43,9 +43,8 @@ type DeadLetterStore interface {
 	DeadLetters(ctx context.Context, webhook string, cliente, before int64, limit int) ([]account.Delivery, error)
 	// LastDeadLetter returns the highest Number of a webhook's dead letters, or 0 if it has none.
 	LastDeadLetter(ctx context.Context, webhook string) (int64, error)
-	// Redrive queues a batch of a webhook's dead letters again: the first ones with a Number in (after, upTo].
-	// cliente 0 means all accounts. It returns their count and the Number of the last one. If n is 0, there are no
-	// more.
+	// Redrive queues the dead letters among a webhook's first deliveries with a Number in (after, upTo] again. cliente 0 means all
+	// accounts. It returns their count, and the Number at which to continue, which is 0 if there are no more.
 	Redrive(ctx context.Context, webhook string, cliente, after, upTo int64) (n int, last int64, err error)
 }
 

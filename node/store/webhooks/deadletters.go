@@ -30,13 +30,13 @@ func (d *Deliveries) LastDeadLetter(ctx context.Context, webhook string) (number
 	return number, d.db.WrapError(err)
 }
 
-// Redrive queues dead letters of a webhook again: the first redriveBatchSize with a number in (after, upTo].
-// Account 0 means all accounts. It returns how many there are, including those already pending, and the number of the
-// last one. If n is 0, there are no more.
+// Redrive queues the dead letters among a webhook's first redriveBatchSize deliveries with a number in (after, upTo] again. cliente 0
+// means all accounts. It returns their count, and the number of the batch's last delivery, which is 0 if there are no more.
 func (d *Deliveries) Redrive(ctx context.Context, webhook string, cliente, after, upTo int64) (n int, last int64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, d.db.Timeout)
 	defer cancel()
-	err = d.db.QueryRow(ctx, `SELECT count(*), COALESCE(MAX(number), 0) FROM (SELECT number FROM webhook_deliveries
+	err = d.db.QueryRow(ctx, `SELECT count(*) FILTER (WHERE state = 'dead'), COALESCE(MAX(number), 0) FROM (
+		SELECT number, state FROM webhook_deliveries
 		WHERE webhook = $1 AND number > $3::bigint AND number <= $4::bigint AND $2::bigint IN (0, cliente)
 		ORDER BY number LIMIT $5) AS next`,
 		webhook, cliente, after, upTo, redriveBatchSize).Scan(&n, &last)
