@@ -6997,6 +6997,7 @@ components:
             `text`, `image`, `video`, `audio`, `voice`, `document`, `sticker`, `location`, `contact`, `poll`, `unknown`, or WhatsApp's name
             for a less common type.
         choices: {$ref: "#/components/schemas/OfferedChoices", description: "The `choices` of the request that sent the message."}
+        display_text: {type: string, description: "The message as a phone shows it now, with lines in brackets for what isn't text."}
         edited: {anyOf: [{$ref: "#/components/schemas/ChatMessageEdit"}, {type: "null"}]}
         revoked: {anyOf: [{$ref: "#/components/schemas/ChatMessageDeletion"}, {type: "null"}]}
         reactions: {type: array, description: Each person's latest reaction., items: {$ref: "#/components/schemas/ChatMessageReaction"}}
@@ -9475,6 +9476,7 @@ components:
             name: "Ana"
             is_group: false
             text: "Is my order ready?"
+            display_text: "Is my order ready?"
             messages:
               - id: "3AF3D3AFB5CFA1D122CF"
                 chat: "5491100000001@s.whatsapp.net"
@@ -9493,6 +9495,7 @@ components:
                 media: null
                 timestamp: "2026-12-26T11:45:39.000Z"
                 offline: false
+                display_text: "Is my order ready?"
     MessageSentEvent:
       description: >-
         The account sent a message, through the API or from its phone. For a request to the API, this event is recorded before WhatsApp
@@ -11179,7 +11182,7 @@ components:
     MessageBurstPayload:
       description: The messages of a burst.
       type: object
-      required: [chat, from, phone, lid, name, is_group, text, messages]
+      required: [chat, from, phone, lid, name, is_group, text, display_text, messages]
       properties:
         chat: {type: string, description: "The address to pass as `to` in `POST /send`."}
         from: {type: string, description: The sender's JID.}
@@ -11188,10 +11191,17 @@ components:
         name: {type: [string, "null"], description: "The sender's profile name, which the sender chooses."}
         is_group: {type: boolean, description: Whether the chat is a group.}
         text: {type: string, description: "The texts and captions, one per line. It is empty if there are none."}
+        display_text: {type: string, description: "The `display_text` of the messages at the time of this attempt, joined by line breaks."}
         messages:
           type: array
           description: "The payloads of the `message` events, oldest first: at least 1 and at most 50."
-          items: {$ref: "#/components/schemas/IncomingMessagePayload"}
+          items:
+            allOf:
+              - {$ref: "#/components/schemas/IncomingMessagePayload"}
+              - type: object
+                required: [display_text]
+                properties:
+                  display_text: {type: string, description: "The message as a phone shows it now, as in `GET /chats/{chat}/messages`."}
     WebhookTestPayload: {description: An empty object., type: object}
     QuotedMessage:
       description: A message that another one refers to.

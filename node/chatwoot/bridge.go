@@ -42,6 +42,8 @@ type Bridge struct {
 	File func(ctx context.Context, c ownership.Cliente, of account.FileRef) (*account.ReceivedFile, error)
 	// Name returns the name that the account has for a chat, or "".
 	Name func(ctx context.Context, c ownership.Cliente, chat string) (string, error)
+	// FindQuotes looks up the stored messages that replies quote.
+	FindQuotes func(ctx context.Context, c ownership.Cliente, replies ...*payload.Display) error
 }
 
 // Deliver makes Chatwoot show an event. It is safe to repeat. tries is the number of earlier calls for the event that have failed.

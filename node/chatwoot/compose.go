@@ -43,13 +43,19 @@ func (c client) compose(ctx context.Context, event string, m *payload.Message, t
 		return d, nil
 	}
 
+	display := payload.Display{Message: *m, OmitFile: true, OmitQuote: true}
+	if err := c.FindQuotes(ctx, ownership.Cliente(c.webhook.Cliente), &display); err != nil {
+		return nil, err
+	}
+	d.quote = display.Quote()
+
 	var problem string
 	if m.Media != nil {
 		if d.file, problem, err = c.openFile(ctx, m, tries); err != nil {
 			return nil, err
 		}
 	}
-	d.content = joinLines(problem, describe(m))
+	d.content = joinLines(problem, display.Text())
 	if m.Group && d.isIncoming {
 		d.content = strings.TrimSpace("**" + authorOf(m) + ":** " + d.content)
 	}
@@ -106,39 +112,12 @@ func extensionOf(mimetype string) string {
 	return cmp.Or(append([]string{usual[mimetype]}, known...)...)
 }
 
-// describe returns the text for a message's content. It is empty only for a file without a caption.
-func describe(m *payload.Message) string {
-	lines := []string{textOf(m.Text), textOf(m.Caption)}
-	if l := m.Location; l != nil {
-		lines = append(lines, textOf(l.Name), textOf(l.Address), fmt.Sprintf("https://maps.google.com/?q=%v,%v", l.Latitude, l.Longitude))
-	}
-	for _, contact := range m.Contacts {
-		if lines = append(lines, "Contact: "+contact.Name); contact.Phone != nil {
-			lines = append(lines, "+"+*contact.Phone)
-		}
-	}
-	if m.Poll != nil {
-		lines = append(lines, "Poll: "+m.Poll.Name)
-		for _, option := range m.Poll.Options {
-			lines = append(lines, "- "+option)
-		}
-	}
-
-	text := joinLines(lines...)
-	switch {
-	case m.ViewOnce:
-		return "[This message can be viewed once, and only on the phone.]"
-	case text == "" && m.Media == nil:
-		return "[This message has the type " + m.Type + ". Open it on the phone.]"
-	}
-	return text
-}
-
 // describeChange returns the note for an edit, a deletion or a reaction.
 func describeChange(event string, m *payload.Message) string {
 	switch {
 	case event == account.EventEdited:
-		return authorOf(m) + " edited a message:\n\n" + describe(m)
+		display := payload.Display{Message: *m, OmitFile: true, OmitQuote: true}
+		return authorOf(m) + " edited a message:\n\n" + display.Text()
 	case event == account.EventRevoked:
 		return authorOf(m) + " deleted this message."
 	case textOf(m.Emoji) == "":

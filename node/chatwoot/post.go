@@ -39,6 +39,7 @@ type draft struct {
 	isIncoming bool
 	isPrivate  bool
 	refersTo   account.ChatwootMessage // the message to quote; zero if there is none or Chatwoot lacks it
+	quote      string                  // describes that message, because Chatwoot quotes only within a conversation
 	file       *account.ReceivedFile
 }
 
@@ -146,17 +147,22 @@ func (c client) attempt(ctx context.Context, record account.ChatwootMessage, m *
 
 // createMessage posts a draft, and returns the message's ID.
 func (c client) createMessage(ctx context.Context, record *account.ChatwootMessage, d *draft) (int64, error) {
-	fields := object{"source_id": record.Key, "message_type": "incoming", "content": d.content}
+	fields := object{"source_id": record.Key, "message_type": "incoming"}
+	content := d.content
+	if d.refersTo.ID != 0 && d.refersTo.Conversation == record.Conversation {
+		fields["content_attributes"] = object{"in_reply_to": d.refersTo.ID}
+	} else {
+		content = joinLines(d.quote, content)
+	}
+
 	if !d.isIncoming {
 		fields["message_type"] = "outgoing"
-		fields["content"] = escapeLiquid(d.content)
+		content = escapeLiquid(content)
 	}
 	if d.isPrivate {
 		fields["private"] = true
 	}
-	if d.refersTo.ID != 0 && d.refersTo.Conversation == record.Conversation {
-		fields["content_attributes"] = object{"in_reply_to": d.refersTo.ID}
-	}
+	fields["content"] = content
 
 	var out created
 	var err error

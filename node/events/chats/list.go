@@ -54,7 +54,7 @@ func (r Reader) Chats(ctx context.Context, c ownership.Cliente, f Filter, from s
 	for i := range sequences {
 		sequences[i] = threads[i].newest().Sequence
 	}
-	last, covered, err := r.Load(ctx, c, sequences)
+	last, covered, err := r.loadForDisplay(ctx, c, sequences)
 	if err != nil {
 		return nil, "", err
 	}

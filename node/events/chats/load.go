@@ -21,6 +21,7 @@ type Message struct {
 	Size                    int // bytes that were read for the message and its changes
 
 	entry *entry
+	state messageState
 	parts *parts // nil if the message was deleted for everyone
 }
 
@@ -149,7 +150,7 @@ func (r Reader) completeAddresses(ctx context.Context, c ownership.Cliente, m *e
 }
 
 func newMessage(indexed account.IndexedMessage, e *entry, state messageState) Message {
-	m := Message{Place: indexed.Place, ID: e.ID, Chat: indexed.Chat, JSON: state.appendTo(e.payload), entry: e}
+	m := Message{Place: indexed.Place, ID: e.ID, Chat: indexed.Chat, JSON: state.appendTo(e.payload), entry: e, state: state}
 	m.Size = indexed.Size + trimRelated(&indexed)
 	if state.Revoked != nil {
 		return m

@@ -36,7 +36,7 @@ func (r Reader) Messages(
 	for i := range sequences {
 		sequences[i] = places[i].Sequence
 	}
-	messages, covered, err := r.Load(ctx, c, sequences)
+	messages, covered, err := r.loadForDisplay(ctx, c, sequences)
 	if err != nil {
 		return nil, "", err
 	}
@@ -67,7 +67,7 @@ func (r Reader) Message(ctx context.Context, c ownership.Cliente, id string, nam
 	if i < 0 {
 		return nil, nil
 	}
-	list, _, err := r.Load(ctx, c, []int64{found[i].Sequence})
+	list, _, err := r.loadForDisplay(ctx, c, []int64{found[i].Sequence})
 	if len(list) == 0 {
 		return nil, err
 	}

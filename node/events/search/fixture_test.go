@@ -97,6 +97,10 @@ func (l *fakeLog) PutBlock(_ context.Context, _ ownership.Cliente, b account.Sea
 	return nil
 }
 
+func (*fakeLog) AddDisplayTexts(context.Context, ownership.Cliente, []chats.Message) error {
+	return nil
+}
+
 // Load stops after a megabyte.
 func (l *fakeLog) Load(_ context.Context, _ ownership.Cliente, sequences []int64) (list []chats.Message, covered int, _ error) {
 	l.mu.Lock()

@@ -29,6 +29,8 @@ type Messages interface {
 	// Load returns the messages at these sequence numbers that still exist, in order. It may stop early if they are large; covered is how
 	// many of the numbers it has dealt with, and at least 1.
 	Load(ctx context.Context, c ownership.Cliente, sequences []int64) (list []chats.Message, covered int, err error)
+	// AddDisplayTexts completes the JSON of messages that Load has returned.
+	AddDisplayTexts(ctx context.Context, c ownership.Cliente, messages []chats.Message) error
 }
 
 // Query says which messages to find. Its zero value, with a limit, finds all.
@@ -91,6 +93,10 @@ func (x *Index) Search(ctx context.Context, c ownership.Cliente, q Query) (Page,
 	}
 	if !ended {
 		page.Next = chats.FormatCursor(s.before)
+	}
+
+	if err := x.messages.AddDisplayTexts(ctx, c, s.found); err != nil {
+		return Page{}, err
 	}
 	for _, m := range s.found {
 		page.Messages = append(page.Messages, m.JSON)

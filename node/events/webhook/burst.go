@@ -72,20 +72,33 @@ type burstPayload struct {
 	Chat string `json:"chat"`
 	From string `json:"from"`
 	payload.Person
-	Name     *string           `json:"name"`
-	IsGroup  bool              `json:"is_group"`
-	Text     string            `json:"text"`
-	Messages []json.RawMessage `json:"messages"`
+	Name        *string           `json:"name"`
+	IsGroup     bool              `json:"is_group"`
+	Text        string            `json:"text"`
+	DisplayText string            `json:"display_text"`
+	Messages    []json.RawMessage `json:"messages"`
 }
 
-// joinMessages returns the event for a burst, given those of its messages that are still in the log.
-func joinMessages(d *account.Delivery, messages []account.Event) account.Event {
+// readBurst returns the event for a burst, given those of its messages that are still in the log.
+func (w *worker) readBurst(d account.Delivery, messages []account.Event) (e account.Event, err error) {
+	err = w.callStore(func() error {
+		displayTexts, err := w.messages.DisplayTexts(w.ctx, w.lane.queue.hold.Cliente(), messages)
+		if err == nil {
+			e = joinMessages(&d, messages, displayTexts)
+		}
+		return err
+	})
+	return e, err
+}
+
+func joinMessages(d *account.Delivery, messages []account.Event, displayTexts []string) account.Event {
 	var p burstPayload
 	var texts []string
-	for _, e := range messages {
+	for i, e := range messages {
 		var m payload.Message
 		_ = json.Unmarshal(e.Payload, &m) // the message is passed on whole anyway
-		p = burstPayload{Chat: m.Chat, From: m.From, Person: m.Person, Name: m.Name, IsGroup: m.Group, Messages: append(p.Messages, e.Payload)}
+		p = burstPayload{Chat: m.Chat, From: m.From, Person: m.Person, Name: m.Name, IsGroup: m.Group, Messages: p.Messages}
+		p.Messages = append(p.Messages, payload.WithDisplayText(e.Payload, displayTexts[i]))
 		for _, text := range []*string{m.Text, m.Caption} {
 			if text != nil && *text != "" {
 				texts = append(texts, *text)
@@ -93,6 +106,7 @@ func joinMessages(d *account.Delivery, messages []account.Event) account.Event {
 		}
 	}
 	p.Text = strings.Join(texts, "\n")
+	p.DisplayText = strings.Join(displayTexts, "\n")
 
 	e := messages[len(messages)-1]
 	e.ID = d.EventID

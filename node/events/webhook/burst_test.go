@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/ownership"
 )
 
 const botURL = "https://bot.example/"
@@ -349,4 +350,28 @@ func checkBursts(calls []call, messages int) (err error) {
 		err = errors.Join(err, fmt.Errorf("%d of %d messages were sent", len(burstOf), messages))
 	}
 	return err
+}
+
+func (*fakeStore) DisplayTexts(_ context.Context, _ ownership.Cliente, events []account.Event) ([]string, error) {
+	return make([]string, len(events)), nil
+}
+
+func TestBurstOutlastsALongOutageWhileOthersAreAccepted(t *testing.T) {
+	withBot(t, func(t *testing.T, n *node, o *ownedAccount) {
+		recovery := time.Now().Add(time.Hour)
+		n.setHandler(func(c *call, _ context.Context) (int, []string) {
+			if c.burst().Text != "STOP" && time.Now().Before(recovery) {
+				return http.StatusServiceUnavailable, nil
+			}
+			return http.StatusOK, nil
+		})
+		o.write("ana", "A cake, please")
+		time.Sleep(5 * time.Second)
+		o.write("ben", "STOP")
+
+		time.Sleep(time.Until(recovery) + 40*time.Second)
+		if calls := n.received(); calls[len(calls)-1].at.Before(recovery) {
+			t.Error("the burst wasn't delivered within 40 seconds of the recovery")
+		}
+	})
 }

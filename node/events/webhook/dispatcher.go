@@ -28,6 +28,7 @@ type Bridge interface {
 type Config struct {
 	Deliveries DeliveryStore
 	BotPauses  BotPauses
+	Messages   Messages
 	Bridge     Bridge
 	Registry   *Registry
 	Transport  http.RoundTripper // usually from NewTransport, with half of MaxConns
@@ -41,6 +42,7 @@ type Config struct {
 type Dispatcher struct {
 	deliveries DeliveryStore
 	botPauses  BotPauses
+	messages   Messages
 	bridge     Bridge
 	registry   *Registry
 	transport  http.RoundTripper
@@ -78,7 +80,8 @@ func New(cfg Config) *Dispatcher {
 		maxCalls: max(calls/8, 1), staleCursors: make(chan struct{}, 1), pools: newPools(calls),
 		queues: make(map[*AccountQueue]struct{}), endpoints: make(map[laneKey]*endpoint), failing: make(map[string]failure),
 		urlPools: make(map[urlKey]*urlPool), hooks: newHookIndex(), unsaved: newUnsavedState(), botPauses: cfg.BotPauses,
-		bridge: cfg.Bridge, latestHealth: make(map[string]failure),
+		messages: cfg.Messages,
+		bridge:   cfg.Bridge, latestHealth: make(map[string]failure),
 	}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
 	d.metrics = newMetrics(cfg.Metrics, d)

@@ -142,7 +142,7 @@ func (c *cluster) start(timing Timing) *node {
 	registry.poll = refreshInterval + pollInterval
 	n := &node{cluster: c, Dispatcher: New(Config{
 		Deliveries: c.fakeStore, Registry: registry, Transport: c.receiver, Timing: timing, Metrics: prometheus.NewRegistry(),
-		BotPauses: c.fakeStore, Bridge: &c.desk, Log: slog.New(slog.DiscardHandler),
+		BotPauses: c.fakeStore, Messages: c.fakeStore, Bridge: &c.desk, Log: slog.New(slog.DiscardHandler),
 	})}
 	n.service = &Service{Registry: registry, DeadLetterStore: c.fakeStore, Dispatcher: n.Dispatcher}
 	ctx, cancel := context.WithCancel(context.Background())

@@ -98,9 +98,13 @@ func (l *deliveryLane) send(w *worker, h *hook, d *delivery) bool {
 	}
 
 	e := events[0]
-	if burst := d.Delivery; burst.IsBurst() {
-		w.unlocked(func() { e = joinMessages(&burst, events) })
+	if d.IsBurst() {
+		if e, err = w.readBurst(d.Delivery, events); err != nil {
+			l.postpone(d)
+			return false
+		}
 	}
+
 	res := w.call(h, &e, d.Tries, d.Events...)
 	d.last = res.attempt
 	if !res.isUnsent() { // the receiver knows the burst by its ID now

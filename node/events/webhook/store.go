@@ -69,3 +69,9 @@ type BotPauses interface {
 	// PauseEnds returns the end of the latest pause in each chat, or the zero time. A chat is given by its JIDs.
 	PauseEnds(ctx context.Context, c ownership.Cliente, chats []address.Chat) ([]time.Time, error)
 }
+
+// Messages reads messages as they are now, after edits and deletions.
+type Messages interface {
+	// DisplayTexts returns the display_text of each message event.
+	DisplayTexts(ctx context.Context, c ownership.Cliente, events []account.Event) ([]string, error)
+}

@@ -47,6 +47,8 @@ func TestMessagesAreShownAsOnAPhone(t *testing.T) {
 	for _, row := range []struct{ stored, want string }{
 		{`"type":"text","text":"a<b","phone":"1","name":"Ana","reply_to":{"id":"B","text":"old"}`,
 			`"from":"1","name":"Ana",TIME,"text":"a<b","reply_to":"B"`},
+		{`"type":"text","phone":"1","text":"a","display_text":"a"`, `"from":"1",TIME,"text":"a"`},
+		{`"type":"text","phone":"1","text":"a","display_text":"[Reply to: b]\na"`, `"from":"1",TIME,"text":"a","display_text":"[Reply to: b]\na"`},
 		{`"type":"poll","phone":"1","poll_votes":[{"options":["a"]},{"options":["a","b"]}]`,
 			`"from":"1",TIME,"type":"poll","votes":{"a":2,"b":1}`},
 		{`"type":"text","text":"a","from_me":true,"phone":"1","ack_name":"DEVICE","reactions":[{"emoji":"👍"}]`,

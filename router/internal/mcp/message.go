@@ -25,8 +25,9 @@ const (
 type storedMessage struct {
 	ID, Chat, From, Phone, LID, Name string
 	Type, Text, Caption, Reason      string
-	FromMe                           bool `json:"from_me"`
-	IsGroup                          bool `json:"is_group"`
+	DisplayText                      string `json:"display_text"`
+	FromMe                           bool   `json:"from_me"`
+	IsGroup                          bool   `json:"is_group"`
 	Forwarded, History               bool
 	Timestamp                        time.Time
 	ReplyTo                          struct{ ID string } `json:"reply_to"`
@@ -78,11 +79,12 @@ type message struct {
 	Time      string          `json:"time"`
 	Type      string          `json:"type,omitempty"` // empty for a text
 	Text      string          `json:"text,omitempty"`
+	Display   string          `json:"display_text,omitempty"` // only if it says more than Text
 	Truncated bool            `json:"truncated,omitempty"`
 	Edited    bool            `json:"edited,omitempty"`
 	Deleted   bool            `json:"deleted,omitempty"`
 	Forwarded bool            `json:"forwarded,omitempty"`
-	ReplyTo   string          `json:"reply_to,omitempty"` // without the quoted text, which may have been deleted since
+	ReplyTo   string          `json:"reply_to,omitempty"` // an ID
 	File      *fileInfo       `json:"file,omitempty"`
 	Details   json.RawMessage `json:"details,omitempty"`
 	Missing   string          `json:"missing,omitempty"` // why there is no content
@@ -111,6 +113,11 @@ func (m *storedMessage) view(limit int) message {
 	}
 	v.Text = shorten(whole, limit)
 	v.Truncated = len(v.Text) < len(whole)
+	if m.DisplayText != whole {
+		v.Display = shorten(m.DisplayText, limit)
+		v.Truncated = v.Truncated || len(v.Display) < len(m.DisplayText)
+	}
+
 	if extra := encode(m.details); utf8.RuneCount(extra) > limit {
 		v.Truncated = true
 	} else if string(extra) != "{}" {

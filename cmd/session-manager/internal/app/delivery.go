@@ -92,12 +92,14 @@ func (a *app) buildWebhooks() {
 	}
 	registry := webhook.NewRegistry(a.store.Webhooks, a.view, a.etcd.Notify, o.Log)
 	transport := webhook.NewTransport(guard, a.fds.webhooks/2)
+	messages := chats.Reader{Log: a.eventSource()}
 	a.bridge = &chatwoot.Bridge{
 		Store: a.store.Bridges, Webhooks: a.store.Webhooks, Transport: transport, PublicURL: o.PublicURL, File: a.file, Name: a.chatName,
+		FindQuotes: messages.FindQuotes,
 	}
 	a.dispatcher = webhook.New(webhook.Config{
 		Deliveries: a.store.Deliveries, Registry: registry, Transport: transport, MaxConns: a.fds.webhooks, Timing: o.Webhooks.Timing,
-		BotPauses: a.store.BotPauses, Bridge: a.bridge, Metrics: a.registry, Log: o.Log,
+		BotPauses: a.store.BotPauses, Messages: messages, Bridge: a.bridge, Metrics: a.registry, Log: o.Log,
 	})
 	a.webhooks = &webhook.Service{Registry: registry, DeadLetterStore: a.store.Deliveries, Dispatcher: a.dispatcher, Guard: guard}
 }
