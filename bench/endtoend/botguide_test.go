@@ -1,9 +1,7 @@
 package endtoend_test
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -23,7 +21,6 @@ import (
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/ports"
 	"session-manager/bench/testkit/process"
-	"session-manager/bench/testkit/samples"
 	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/testwait"
 )
@@ -63,32 +60,6 @@ func TestGuideBotPassesTheGuidesTest(t *testing.T) {
 	})
 }
 
-// startFakeModel starts an OpenAI-compatible service. It repeats a question after two seconds, and never writes the same text twice.
-func startFakeModel(t *testing.T) (url string) {
-	var completions atomic.Int64
-	mux := http.NewServeMux()
-	mux.HandleFunc("POST /chat/completions", func(w http.ResponseWriter, r *http.Request) {
-		var in struct{ Messages []struct{ Content string } }
-		if err := json.NewDecoder(r.Body).Decode(&in); err != nil {
-			t.Errorf("the model got an invalid request: %v", err)
-			return
-		}
-		time.Sleep(2 * time.Second)
-		text := fmt.Sprint(in.Messages[len(in.Messages)-1].Content, " #", completions.Add(1))
-		_ = json.NewEncoder(w).Encode(object{"choices": []object{{"message": object{"content": text}}}})
-	})
-	mux.HandleFunc("POST /audio/transcriptions", func(w http.ResponseWriter, r *http.Request) {
-		if _, file, err := r.FormFile("file"); err != nil || file.Filename != "voice.ogg" || file.Size == 0 || r.FormValue("model") == "" {
-			t.Errorf("the model got the invalid upload %+v: %v", file, err)
-		}
-		_ = json.NewEncoder(w).Encode(object{"text": " [BLANK_AUDIO] spoken"})
-	})
-
-	server := httptest.NewServer(mux)
-	t.Cleanup(server.Close)
-	return server.URL
-}
-
 // proxyTo returns a proxy to the address that target returns for each request. It responds with 502 if that fails.
 func proxyTo(target func() string) http.Handler {
 	return &httputil.ReverseProxy{
@@ -101,7 +72,7 @@ func proxyTo(target func() string) http.Handler {
 }
 
 // startGuideBot starts a bot behind a recorder. The bot reaches the nodes in turn, as through a load balancer.
-func (f *outboxFixture) startGuideBot(command []string) *burstRecorder {
+func (f *outboxFixture) startGuideBot(command []string, quietSeconds int, modelURL string) *burstRecorder {
 	f.t.Helper()
 	var turn atomic.Int64
 	nodes := f.Nodes()
@@ -112,12 +83,12 @@ func (f *outboxFixture) startGuideBot(command []string) *burstRecorder {
 	f.t.Cleanup(port.Close)
 	address := fmt.Sprint("http://127.0.0.1:", port.Number())
 
-	recorder := f.addBotWebhook(3)
+	recorder := f.addBotWebhook(quietSeconds)
 	recorder.respondWith(proxyTo(func() string { return address }))
 	bot := process.New(process.Spec{
 		Name: "bot", Path: command[0], Args: command[1:], Log: filepath.Join(f.t.TempDir(), "bot.log"),
 		Env: []string{
-			"GATEWAY_URL=" + balancer.URL, "MODEL_URL=" + startFakeModel(f.t), "CHAT_MODEL=fake", "VOICE_MODEL=fake",
+			"GATEWAY_URL=" + balancer.URL, "MODEL_URL=" + modelURL, "CHAT_MODEL=fake", "VOICE_MODEL=fake",
 			"BOT_SECRET=" + recorder.webhook.Secret, fmt.Sprint("BOT_PORT=", port.Number()),
 		},
 		Ready: func(context.Context, string) (bool, error) { // an unsigned request must be rejected
@@ -134,7 +105,7 @@ func (f *outboxFixture) startGuideBot(command []string) *burstRecorder {
 	return recorder
 }
 
-func TestGuideBotRepliesOnceToEachBurstThroughFailovers(t *testing.T) {
+func TestGuideBotAnswersEachLastMessageOnceThroughFailovers(t *testing.T) {
 	t.Parallel()
 	kills := 1
 	if testbin.All() {
@@ -145,22 +116,35 @@ func TestGuideBotRepliesOnceToEachBurstThroughFailovers(t *testing.T) {
 	withGuideBots(t, func(t *testing.T, command []string) {
 		options := cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{"--webhook-allow-private"}}
 		f := startCluster(t, 1, options).withOutbox()
-		recorder := f.startGuideBot(command)
-		voice := phone.SendRequest{Type: "voice", File: &phone.Attachment{Data: samples.OggOpus(150, 312)}}
+
+		// The model repeats the last line, and never writes the same text twice.
+		var completions atomic.Int64
+		recorder := f.startGuideBot(command, 3, startFakeModel(t, func(_ context.Context, turns []string) (string, int) {
+			time.Sleep(2 * time.Second)
+			last := turns[len(turns)-1]
+			return fmt.Sprint(last[strings.LastIndex(last, "\n")+1:], " #", completions.Add(1)), http.StatusOK
+		}))
+
 		written := make(map[string][]string) // message IDs by phone
+		write := func(number string, messages ...phone.SendRequest) {
+			for _, m := range messages {
+				m.To = cluster.NumberOf(f.c)
+				id, err := f.Emulator.Write(waitCtx(t), number, m)
+				f.must(err)
+				written[number] = append(written[number], id)
+			}
+		}
 
 		for kill := range kills {
-			var first string
-			for range peoplePerKill {
-				number := f.addPhone("Customer")
-				first = cmp.Or(first, number)
-				for _, m := range []phone.SendRequest{{Text: "one"}, {Text: "two"}, {Text: "three"}, voice} {
-					m.To = cluster.NumberOf(f.c)
-					id, err := f.Emulator.Write(waitCtx(t), number, m)
-					f.must(err)
-					written[number] = append(written[number], id)
+			people := make([]string, peoplePerKill)
+			for i := range people {
+				people[i] = f.addPhone("Customer")
+				write(people[i], phone.SendRequest{Text: "one"}, phone.SendRequest{Text: "two"}, goodVoice)
+				if i%2 == 0 { // the others write their last message after the failover
+					write(people[i], phone.SendRequest{Text: "last"})
 				}
 			}
+			first := people[0]
 
 			// Owners die while the bot sends, while it composes, and while messages arrive.
 			switch kill % 3 {
@@ -172,11 +156,15 @@ func TestGuideBotRepliesOnceToEachBurstThroughFailovers(t *testing.T) {
 			owner := f.owner(f.c)
 			f.node = f.nonOwner(f.c)
 			f.failOver()
+			for i := 1; i < len(people); i += 2 {
+				write(people[i], phone.SendRequest{Text: "last"})
+			}
 			f.must(owner.Start(testCtx(t)))
 		}
 
+		answersLast := func(m phone.Message) bool { return strings.HasPrefix(m.Text, "last #") }
 		for number, ids := range written {
-			f.must(testkit.Await(testCtx(t), "a reply to each burst", func(context.Context) (bool, string, error) {
+			f.must(testkit.Await(testCtx(t), "a reply to the last message", func(context.Context) (bool, string, error) {
 				var got []string
 				bursts := recorder.from(number)
 				for _, b := range bursts {
@@ -184,24 +172,17 @@ func TestGuideBotRepliesOnceToEachBurstThroughFailovers(t *testing.T) {
 						got = append(got, m.ID)
 					}
 				}
-				return slices.Equal(got, ids) && len(f.inbox(number)) >= len(bursts), fmt.Sprint(ids, bursts, f.inbox(number)), nil
+				return slices.Equal(got, ids) && slices.ContainsFunc(f.inbox(number), answersLast), fmt.Sprint(ids, bursts, f.inbox(number)), nil
 			}))
 		}
 		f.waitIdle(recorder)
 
-		bursts := 0
 		for number := range written {
-			var answered []string
-			for _, m := range f.inbox(number) {
-				question, _, _ := strings.Cut(m.Text, " #")
-				answered = append(answered, question)
+			if inbox := f.inbox(number); slices.IndexFunc(inbox, answersLast) != len(inbox)-1 || len(inbox) > len(recorder.from(number)) {
+				t.Errorf("%s got %+v, for the bursts %+v", number, inbox, recorder.from(number))
 			}
-			if len(answered) != len(recorder.from(number)) || strings.Join(answered, "\n") != "one\ntwo\nthree\nspoken" {
-				t.Errorf("%s got replies to %q, for the bursts %+v", number, answered, recorder.from(number))
-			}
-			bursts += len(answered)
 		}
-		t.Logf("%d people wrote %d bursts", len(written), bursts)
+		t.Logf("%d people cost %d completions, and saw typing %d times", len(written), completions.Load(), f.timesTyping())
 		f.wantNoViolations(0)
 	})
 }

@@ -1,98 +1,220 @@
-"""A WhatsApp bot that answers texts and voice notes with a language model."""
+"""A WhatsApp bot that answers customers with a language model, and calls for a person when it can't help."""
 
 import hmac
 import json
 import os
 import time
 import uuid
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor, wait
+from datetime import datetime
+from functools import lru_cache
 from http.client import HTTPException
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from itertools import takewhile
 from typing import Any
 from urllib.error import HTTPError
-from urllib.parse import urljoin
+from urllib.parse import quote, urljoin
 from urllib.request import Request, urlopen
 
+Object = dict[str, Any]
+
 env = os.environ
-PROMPT = "You answer the customers of a small shop on WhatsApp. Be brief."
-FALLBACK = "Sorry, I have no answer to that."
+HANDOVER = "[PERSON]"
+PROMPT = f"""You answer the customers of a small shop on WhatsApp. Be brief, and reply once to the conversation as it stands.
+Lines in brackets describe what isn't text. You can't see photos or files, so don't guess what they show.
+If the customer wants a person, or you can't help, say that a colleague will answer, and end with {HANDOVER}."""
+FALLBACK = "A colleague will answer you soon."
 SECRET = env["BOT_SECRET"].encode()
 
 
-def answer(event: dict[str, Any]) -> None:
-    burst, account = event["payload"], str(event["cliente_id"])
-    whatsapp(account, f"/chats/{burst['chat']}/typing", {"state": "typing", "seconds": 60})
-
-    spoken = [transcribe(whatsapp(account, m["media"]["url"])) for m in burst["messages"] if m["type"] == "voice" and m["media"]["url"]]
-    question = "\n".join(filter(None, [burst["text"], *spoken])) or "(a message without text)"
-
-    history = json.loads(whatsapp(account, f"/chats/{burst['chat']}/messages?limit=20"))["messages"]
-    earlier = [m for m in reversed(history) if m["text"] and (m["from_me"] or m["timestamp"] < burst["messages"][0]["timestamp"])]
-    turns = [{"role": "assistant" if m["from_me"] else "user", "content": m["text"]} for m in earlier]
-    messages = [{"role": "system", "content": PROMPT}, *turns, {"role": "user", "content": question}]
-    completion = model("/chat/completions", json.dumps({"model": env["CHAT_MODEL"], "messages": messages}).encode(), "application/json")
-
-    text = completion["choices"][0]["message"]["content"] or FALLBACK
-    whatsapp(account, "/send", {"to": burst["chat"], "message": text, "markdown": True, "unless_bot_paused": True}, key=event["id"])
+class NoReplyNeeded(Exception):
+    """The burst is finished without a reply."""
 
 
-def whatsapp(account: str, path: str, body: object = None, key: str = "") -> bytes:
+class Unavailable(Exception):
+    """A service is down, so the burst has to wait."""
+
+
+def answer(event: Object) -> None:
+    burst = event["payload"]
+    account = str(event["cliente_id"])
+    show(account, burst, "paused")  # This shows nothing, but fails if the bot may not reply.
+
+    # The customer may write, edit or delete while the model is writing.
+    messages = read_chat(account, burst)
+    seen: list[Object] = []
+    while customers_words(messages) != customers_words(seen):
+        seen = messages
+        text = compose(account, burst, seen) or HANDOVER
+        messages = read_chat(account, burst)
+
+    reply = {"to": burst["chat"], "message": text.replace(HANDOVER, "").strip() or FALLBACK, "markdown": True, "unless_bot_paused": True}
+    whatsapp(account, "POST /send", reply, key=event["id"], before_retry=lambda: read_chat(account, burst))
+    if HANDOVER in text:
+        whatsapp(account, f"PUT /chats/{burst['chat']}/bot-pause", {"minutes": 1440, "needs_person": True})
+
+
+def read_chat(account: str, burst: Object) -> list[Object]:
+    """Return the chat as it is now, ending with the burst's messages."""
+    latest = json.loads(whatsapp(account, f"GET /chats/{burst['chat']}/messages?limit=20"))["messages"]
+    members = {m["id"]: m for m in burst["messages"]}
+    if any(gets_own_reply(m) for m in takewhile(lambda m: m["id"] not in members, latest)):
+        raise NoReplyNeeded
+
+    members |= {m["id"]: m for m in latest if m["id"] in members}
+    messages = [m for m in reversed(latest) if m["id"] not in members] + list(members.values())
+    if all(m.get("revoked") for m in takewhile(lambda m: not m["from_me"], reversed(messages))):
+        raise NoReplyNeeded
+    return messages
+
+
+def gets_own_reply(message: Object) -> bool:
+    """Report whether a later burst will answer the message. One without a type couldn't be decrypted."""
+    return "type" in message and not any(message.get(field) for field in ("from_me", "history", "bot_paused_until", "revoked"))
+
+
+def customers_words(messages: list[Object]) -> list[str]:
+    return [m["display_text"] for m in messages if not m["from_me"]]
+
+
+def compose(account: str, burst: Object, messages: list[Object]) -> str:
+    """Ask the model. Show "typing…" only if it is at work on a fresh message, and not at each retry in an outage."""
+    age = time.time() - datetime.fromisoformat(messages[-1]["timestamp"]).timestamp()
+    with ThreadPoolExecutor() as pool:
+        work = pool.submit(complete, account, messages)
+        if age < 10 and not wait([work], timeout=1).done:
+            show(account, burst, "typing")
+            wait([work])
+            show(account, burst, "paused")
+        return work.result()
+
+
+def complete(account: str, messages: list[Object]) -> str:
+    # Some chat templates require that the turns alternate, and begin with the user's.
+    turns = [{"role": "system", "content": PROMPT}]
+    if messages[0]["from_me"]:
+        turns.append({"role": "user", "content": "[No earlier messages]"})
+
+    for message in messages:
+        role = "assistant" if message["from_me"] else "user"
+        text = describe(account, message)
+        if turns[-1]["role"] == role:
+            turns[-1]["content"] += "\n" + text
+        else:
+            turns.append({"role": role, "content": text})
+
+    completion = model("/chat/completions", json.dumps({"model": env["CHAT_MODEL"], "messages": turns}).encode(), "application/json", 40)
+    return str(completion["choices"][0]["message"]["content"] or "").strip()
+
+
+def describe(account: str, message: Object) -> str:
+    """Return a message's display_text, with the words of a voice note or the items of a cart."""
+    text = str(message["display_text"])
+    if message.get("revoked") or message.get("view_once"):
+        return text
+
+    try:
+        if message.get("type") == "voice" and message["media"]["url"]:
+            return text + "\n" + transcribe(account, message["media"]["url"])
+        if message.get("type") == "order":
+            return text + "\n" + list_cart(account, message["chat"], message["id"])
+    except (Unavailable, RuntimeError) as error:  # One bad file must not block its chat. In an outage, the completion fails too.
+        print("A message can't be opened:", error)
+        return text + "\n[It can't be opened. Ask for it as text.]"
+    return text
+
+
+@lru_cache(maxsize=1000)
+def transcribe(account: str, url: str) -> str:
+    boundary = uuid.uuid4().hex
+    part = f"--{boundary}\r\nContent-Disposition: form-data; name="
+    start = f'{part}"model"\r\n\r\n{env.get("VOICE_MODEL", "")}\r\n{part}"file"; filename="voice.ogg"\r\nContent-Type: audio/ogg\r\n\r\n'
+    form = start.encode() + whatsapp(account, "GET " + url, seconds=15) + f"\r\n--{boundary}--\r\n".encode()
+
+    result = model("/audio/transcriptions", form, f"multipart/form-data; boundary={boundary}", 15)
+    return str(result["text"]).replace("[BLANK_AUDIO]", "").strip() or "[Silence]"
+
+
+@lru_cache(maxsize=1000)
+def list_cart(account: str, chat: str, message_id: str) -> str:
+    cart = json.loads(whatsapp(account, f"GET /messages/{quote(message_id, safe='')}/order?chat={chat}", seconds=15))
+    return "\n".join(f"{item['quantity']} x {item['name']}" for item in cart["items"])
+
+
+def show(account: str, burst: Object, state: str) -> None:
+    duration = {"seconds": 60} if state == "typing" else {}
+    whatsapp(account, f"POST /chats/{burst['chat']}/typing", {"state": state, "unless_bot_paused": True, **duration})
+
+
+def whatsapp(
+    account: str, route: str, body: object = None, key: str = "", seconds: int = 45, before_retry: Callable[[], object] = lambda: None
+) -> bytes:
     """Call the gateway, and retry for long enough to outlast a failover."""
+    method, path = route.split()
     headers = {"X-Cliente-Id": account, "X-API-Key": env.get("GATEWAY_KEY", ""), "Idempotency-Key": key, "Prefer": "wait=20"}
     data = json.dumps(body).encode() if body else None
-    request = Request(urljoin(env["GATEWAY_URL"], path), data, {name: value for name, value in headers.items() if value})
-    deadline = time.monotonic() + 45
+    request = Request(urljoin(env["GATEWAY_URL"], path), data, {name: value for name, value in headers.items() if value}, method=method)
+
+    deadline = time.monotonic() + seconds
     while time.monotonic() < deadline:
         try:
             with urlopen(request, timeout=40) as response:
                 return bytes(response.read())
         except HTTPError as error:
             details = error.read()
-            if any(code in details for code in (b"BOT_PAUSED", b"IDEMPOTENCY_KEY_REUSED", b"RECIPIENT_OPTED_OUT")):
-                return details  # A person has taken over, the burst has its reply already, or the customer wants none.
+            if b"IDEMPOTENCY_KEY_REUSED" in details:  # The burst has its reply already.
+                return details
+            if b"BOT_PAUSED" in details or b"RECIPIENT_OPTED_OUT" in details:
+                raise NoReplyNeeded from error
             if error.code not in (429, 502, 503, 504):
                 raise RuntimeError(details) from error
         except (OSError, HTTPException) as error:
             print("The gateway is unreachable:", error)
+
         time.sleep(1)
-    raise TimeoutError(path)
+        before_retry()
+    raise Unavailable(route)
 
 
-def transcribe(voice: bytes) -> str:
-    boundary = uuid.uuid4().hex
-    part = f"--{boundary}\r\nContent-Disposition: form-data; name="
-    start = f'{part}"model"\r\n\r\n{env["VOICE_MODEL"]}\r\n{part}"file"; filename="voice.ogg"\r\nContent-Type: audio/ogg\r\n\r\n'
-    form = start.encode() + voice + f"\r\n--{boundary}--\r\n".encode()
-    result = model("/audio/transcriptions", form, f"multipart/form-data; boundary={boundary}")
-    return str(result["text"]).replace("[BLANK_AUDIO]", "").strip()
-
-
-def model(path: str, body: bytes, content_type: str) -> Any:
-    headers = {"Authorization": "Bearer " + env.get("MODEL_KEY", ""), "Content-Type": content_type}
+def model(path: str, body: bytes, content_type: str, seconds: int) -> Any:
+    # Groq rejects urllib's own User-Agent.
+    headers = {"Authorization": "Bearer " + env.get("MODEL_KEY", ""), "Content-Type": content_type, "User-Agent": "shop-bot"}
     try:
-        with urlopen(Request(env["MODEL_URL"] + path, body, headers), timeout=40) as response:
+        with urlopen(Request(env["MODEL_URL"] + path, body, headers), timeout=seconds) as response:
             result = json.load(response)
     except HTTPError as error:
-        raise RuntimeError(error.read()) from error
+        kind = Unavailable if error.code == 429 or error.code >= 500 else RuntimeError
+        raise kind(error.code, error.read()) from error
+    except (OSError, HTTPException) as error:
+        raise Unavailable(error) from error
+
     if result.get("error"):  # whisper.cpp reports errors with status 200.
         raise RuntimeError(result["error"])
     return result
 
 
 class Webhook(BaseHTTPRequestHandler):
+    error_content_type = "text/plain"
+    error_message_format = "%(explain)s"  # The webhook's attempts show it.
+
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         signature = "sha256=" + hmac.digest(SECRET, body, "sha256").hex()
         if not hmac.compare_digest(self.headers.get("X-Hub-Signature-256", "").encode(), signature.encode()):
-            return self.send_error(401)
+            return self.send_error(401, explain="BOT_SECRET is not this webhook's secret")
 
         event = json.loads(body)
         if event["event"] == "message":
-            return self.send_error(400, "The webhook needs the field burst")
+            return self.send_error(400, explain="The webhook needs the field burst")
+
         try:
             if event["event"] == "message.burst":
                 answer(event)
-        except Exception:
-            self.send_error(500)  # The burst is delivered again.
+        except NoReplyNeeded:
+            pass
+        except Exception as error:
+            self.send_error(503 if isinstance(error, Unavailable) else 500, explain=repr(error))  # The burst is delivered again.
             raise
         self.send_response(204)
         self.end_headers()

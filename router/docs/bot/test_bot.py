@@ -19,7 +19,14 @@ class Model(BaseHTTPRequestHandler):
     """Repeats the question after two seconds. Like a real model, it never writes the same text twice."""
 
     def do_POST(self) -> None:
-        question = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["messages"][-1]["content"]
+        messages = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["messages"]
+        roles = [m["role"] for m in messages if m["role"] != "system"]
+        if self.headers.get("User-Agent", "").startswith("Python-urllib"):
+            return self.send_error(403, "Groq rejects this User-Agent")
+        if roles != ["user", "assistant"] * (len(roles) // 2) + ["user"]:
+            return self.send_error(400, "Some chat templates require roles that alternate")
+
+        question = messages[-1]["content"]
         time.sleep(2)
         self.send_response(200)
         self.end_headers()
