@@ -17,6 +17,7 @@ const (
 	EventQR               = "session.qr"
 	EventPasskey          = "session.passkey"
 	EventRestriction      = "session.restriction"
+	EventSessionHistory   = "session.history"
 	EventGroupJoined      = "group.joined"
 	EventGroupLeft        = "group.left"
 	EventParticipants     = "group.participants"
@@ -107,6 +108,7 @@ var EventTypes = []EventType{
 	{Name: EventQR, Transient: true, Wildcard: Streams, Description: "A new QR code is ready to be scanned"},
 	{Name: EventPasskey, Transient: true, Wildcard: Streams, Description: "Linking requires a passkey step"},
 	{Name: EventRestriction, Wildcard: Streams | Webhooks, Description: "WhatsApp banned or locked the account, or limited its new chats"},
+	{Name: EventSessionHistory, Wildcard: Streams | Webhooks, Description: "The import of the full history made progress, or ended"},
 	{Name: EventProfileUpdate, Description: "The account's own name, picture or privacy settings changed"},
 	{Name: EventGroupJoined, Wildcard: Streams | Webhooks, Description: "The account created or joined a group, or was added to one"},
 	{Name: EventGroupLeft, Wildcard: Streams | Webhooks, Description: "The account left a group or was removed, or the group was deleted"},

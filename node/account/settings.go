@@ -25,7 +25,7 @@ type Settings struct {
 
 	MarkRead bool   `json:"mark_read,omitempty"`    // mark incoming messages as read once they are stored
 	SendPace int    `json:"send_pace_ms,omitempty"` // minimum time between two messages, in milliseconds
-	History  string `json:"history,omitempty"`      // which old chats to import at pairing: HistoryNone or HistoryRecent
+	History  string `json:"history,omitempty"`      // which old chats to import at pairing: HistoryNone, HistoryRecent or HistoryFull
 
 	Online  bool   `json:"online,omitempty"`  // contacts see the account as online, and its phone shows no notifications
 	Watched string `json:"watched,omitempty"` // space-separated JIDs of the people whose presence the account subscribes to
@@ -71,7 +71,13 @@ func (s *Settings) Watch(jid string, follow bool) error {
 const (
 	HistoryNone   = "none"
 	HistoryRecent = "recent"
+	HistoryFull   = "full"
 )
+
+// ImportsHistory reports whether the phone's old messages are stored at linking.
+func (s Settings) ImportsHistory() bool {
+	return s.History == HistoryRecent || s.History == HistoryFull
+}
 
 // ErrInvalidSetting means that a setting has an invalid value.
 var ErrInvalidSetting = codes.InvalidSetting.New("invalid setting")
@@ -116,10 +122,10 @@ func (s *Settings) Check() error {
 		return err
 	}
 	switch s.History {
-	case "", HistoryNone, HistoryRecent:
+	case "", HistoryNone, HistoryRecent, HistoryFull:
 		return nil
 	}
-	return fmt.Errorf("%w: history must be %q or %q", ErrInvalidSetting, HistoryNone, HistoryRecent)
+	return fmt.Errorf("%w: history must be %q, %q or %q", ErrInvalidSetting, HistoryNone, HistoryRecent, HistoryFull)
 }
 
 // ParseProxy parses a proxy URL: socks5://HOST:PORT or http://HOST:PORT, optionally with USER:PASSWORD@ before the

@@ -44,6 +44,7 @@ type Webhook struct {
 	UserIDInFrom    bool     `json:"user_id_in_from,omitempty"` // in FormatCloud, the user ID replaces a hidden phone number
 	Burst           Burst    `json:"burst,omitzero"`
 	UnlessBotPaused bool     `json:"unless_bot_paused,omitempty"` // skip what people write in chats where the bot is paused
+	History         *bool    `json:"history,omitempty"`           // deliver all imported messages, or none; nil: all but a full import
 	Chatwoot        Chatwoot `json:"chatwoot,omitzero"`           // for FormatChatwoot
 
 	// The fields below describe the deliveries, and aren't part of the configuration.

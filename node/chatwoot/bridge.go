@@ -55,7 +55,7 @@ func (b *Bridge) Deliver(ctx context.Context, w *account.Webhook, e *account.Eve
 	}
 
 	var m payload.Message
-	if err := json.Unmarshal(e.Payload, &m); err != nil || m.History { // Chatwoot dates messages by their arrival, and might greet everyone
+	if err := json.Unmarshal(e.Payload, &m); err != nil {
 		return err
 	}
 	if m.OutboxID != "" {

@@ -38,8 +38,9 @@ type Message struct {
 	Origin account.Origin  `json:"origin,omitempty"` // set whenever Source is
 	Choice *account.Choice `json:"choice,omitempty"` // the option that the sender tapped, or that the text names
 
-	Broadcast  bool        `json:"broadcast,omitempty"`   // one recipient's copy of the account's message to a broadcast list
-	HistoryAck account.Ack `json:"history_ack,omitempty"` // the delivery status of the account's message when it was imported
+	Broadcast   bool        `json:"broadcast,omitempty"`    // one recipient's copy of the account's message to a broadcast list
+	FullHistory bool        `json:"full_history,omitempty"` // imported at linking, with the setting history at full
+	HistoryAck  account.Ack `json:"history_ack,omitempty"`  // the delivery status of the account's message when it was imported
 
 	BotPausedUntil string `json:"bot_paused_until,omitempty"` // for what a person wrote while the bot was paused in the chat
 

@@ -273,7 +273,7 @@ func (s *Session) Online() (phone string, ok bool) {
 	if current.State != account.Ready || current.Stopping != nil || s.conn.CatchingUp.Load() && time.Since(current.ConnectedAt) < maxCatchUp {
 		return "", false
 	}
-	if s.conn.Settings().History == account.HistoryRecent && time.Since(s.state.peek().RelinkedAt) < maxCatchUp && !s.history.Finished() {
+	if s.conn.Settings().ImportsHistory() && time.Since(s.state.peek().RelinkedAt) < maxCatchUp && !s.history.Finished() {
 		return "", false
 	}
 	return current.Phone, true

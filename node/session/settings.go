@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 
 	"go.mau.fi/whatsmeow/proto/waCompanionReg"
@@ -27,14 +28,24 @@ func (s *Session) ReadSettings(ctx context.Context) error {
 	return nil
 }
 
+// fullSyncDays is how far back a full import asks for messages. The phone may apply a lower limit.
+const fullSyncDays = 3650
+
 // deviceProps returns the encoded properties that the device sends during pairing, or nil if the settings don't
 // override the defaults.
 func deviceProps(settings account.Settings) []byte {
-	if settings.DeviceName == "" {
+	if settings.DeviceName == "" && settings.History != account.HistoryFull {
 		return nil
 	}
+
 	props := proto.Clone(wastore.DeviceProps).(*waCompanionReg.DeviceProps)
-	props.Os = &settings.DeviceName
+	props.Os = new(cmp.Or(settings.DeviceName, props.GetOs()))
+	if settings.History == account.HistoryFull {
+		props.RequireFullSync = new(true)
+		props.HistorySyncConfig.FullSyncDaysLimit = new(uint32(fullSyncDays))
+		props.HistorySyncConfig.FullSyncSizeMbLimit = props.HistorySyncConfig.StorageQuotaMb
+	}
+
 	encoded, err := proto.Marshal(props)
 	if err != nil {
 		return nil // only for invalid UTF-8, which settings never contain

@@ -29,6 +29,7 @@ var keyedTables = map[string]string{
 	"clientes":          "cliente",
 	"collections":       "cliente name", // five for each account
 	"collection_macs":   "cliente name index_mac",
+	"history_imports":   "cliente",
 	"collection_values": "cliente name path",
 	"webhook_cursors":   "cliente webhook",
 	"erasures":          "cliente",

@@ -38,6 +38,7 @@ type webhookBody struct {
 
 	Burst           account.Burst `json:"burst,omitzero"`
 	UnlessBotPaused bool          `json:"unless_bot_paused,omitempty"`
+	History         *bool         `json:"history,omitempty"`
 	Chatwoot        chatwootBody  `json:"chatwoot,omitzero"`
 	webhookHealth
 	Secret string `json:"secret,omitempty"` // only on creation and rotation
@@ -49,6 +50,7 @@ func webhookBodyOf(w *account.Webhook) webhookBody {
 		Format: w.Format, Media: w.Media, Enabled: w.Enabled, Paused: w.Paused, CreatedAt: rest.Time(w.CreatedAt),
 		Timeout: w.Timeout, MaxAttempts: w.MaxAttempts, UserIDInFrom: w.UserIDInFrom, webhookHealth: healthOf(w),
 		Burst: w.Burst, UnlessBotPaused: w.UnlessBotPaused, Chatwoot: chatwootBody{w.Chatwoot.AccountID, w.Chatwoot.InboxID},
+		History: w.History,
 	}
 	if w.Cliente != 0 {
 		b.Cliente = &w.Cliente

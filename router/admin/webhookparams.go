@@ -37,6 +37,7 @@ type webhookParams struct {
 	VerifyToken  *string `json:"verify_token"`
 	Secret       *string `json:"secret"`
 
+	History         *bool           `json:"history"`
 	UnlessBotPaused *bool           `json:"unless_bot_paused"`
 	RawBurst        json.RawMessage `json:"burst"` // null removes it, so it differs from an absent field
 	burst           *account.Burst  // RawBurst, decoded
@@ -113,6 +114,9 @@ func (p *webhookParams) apply(w *account.Webhook) {
 	}
 	if p.burst != nil {
 		w.Burst = *p.burst
+	}
+	if p.History != nil {
+		w.History = p.History
 	}
 	if p.UnlessBotPaused != nil {
 		w.UnlessBotPaused = *p.UnlessBotPaused

@@ -8,11 +8,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
+	"session-manager/node/payload"
 	"session-manager/router/call"
 	"session-manager/router/internal/rest"
 	"session-manager/router/keys"
@@ -183,7 +185,9 @@ type Account struct {
 	Owner string // name of the owning node, if any
 	Epoch string // ownership epoch, if there is an owner
 
-	Storage account.Storage // set only by Sessions.Get
+	// The fields below are set only by Sessions.Get.
+	Storage account.Storage
+	History account.HistoryImport
 }
 
 // List builds the response of GET /sessions. next is the cursor of the next page, or "" at the end.
@@ -201,10 +205,11 @@ func List(accounts []Account, next string) call.Response {
 // accountDetailBody is an account with its pairing state, queue lengths and storage.
 type accountDetailBody struct {
 	accountBody
-	Pairing  pairingBody      `json:"pairing"`
-	Queue    queueBody        `json:"queue"`
-	Webhooks webhookStatsBody `json:"webhooks"`
-	Storage  storageBody      `json:"storage"`
+	Pairing  pairingBody            `json:"pairing"`
+	Queue    queueBody              `json:"queue"`
+	Webhooks webhookStatsBody       `json:"webhooks"`
+	Storage  storageBody            `json:"storage"`
+	History  *payload.HistoryImport `json:"history"`
 }
 
 type pairingBody struct {
@@ -236,6 +241,7 @@ func Detail(a *Account, q account.Queues) call.Response {
 	}
 	return call.JSON(http.StatusOK, accountDetailBody{
 		accountOf(a), p, queueBody{q.Events, q.Sends}, webhookStatsBody{q.DisabledWebhooks, q.DeadLetters}, storageOf(a.Storage),
+		payload.NewHistoryImport(a.History.At(time.Now())),
 	})
 }
 

@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
@@ -36,6 +37,7 @@ type subject struct {
 	LID            string    `json:"lid"`
 	Media          *struct{} `json:"media"`
 	History        bool      `json:"history"`
+	FullHistory    bool      `json:"full_history"`
 	BotPausedUntil string    `json:"bot_paused_until"`
 }
 
@@ -62,15 +64,24 @@ func (s *subject) isSameSender(other *subject) bool {
 
 // ignores reports whether the webhook's settings exclude the event.
 func (h *hook) ignores(e *account.Event) bool {
-	if len(h.Ignore) == 0 && !h.UnlessBotPaused && !h.collects(e) {
+	if len(h.Ignore) == 0 && !h.UnlessBotPaused && !bytes.Contains(e.Payload, []byte(`"history":`)) {
 		return false
 	}
 
 	s := subjectOf(e)
-	if h.UnlessBotPaused && s.BotPausedUntil != "" || h.collects(e) && s.History {
+	if h.UnlessBotPaused && s.BotPausedUntil != "" || s.History && h.skipsImported(e, s.FullHistory) {
 		return true
 	}
 	return s.Chat != "" && h.ignored.has(s.addresses())
+}
+
+// skipsImported reports whether the webhook skips an event from the phone's history. Live events would wait behind a full import, a bot would
+// answer old messages, and Chatwoot dates messages by their arrival.
+func (h *hook) skipsImported(e *account.Event, isFull bool) bool {
+	if h.History != nil {
+		return !*h.History
+	}
+	return isFull || h.collects(e) || h.Format == account.FormatChatwoot
 }
 
 // collects reports whether the webhook gets events like this one in bursts.

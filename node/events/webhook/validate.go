@@ -54,6 +54,8 @@ func (s *Service) validate(w, old *account.Webhook) error {
 		return invalid("signature must be standard, github or none")
 	case !slices.Contains([]string{account.FormatEvent, account.FormatHub, account.FormatCloud, account.FormatChatwoot}, w.Format):
 		return invalid("format must be event, hub, cloud or chatwoot")
+	case w.History != nil && *w.History && (w.Format != account.FormatEvent || w.Burst.IsSet()):
+		return invalid("history can be true only with format event and without burst, because the receiver would answer old messages")
 	case w.Media != "link":
 		return invalid("media must be link")
 	case w.Timeout < 0 || w.Timeout > maxTimeout:

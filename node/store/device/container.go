@@ -138,7 +138,7 @@ func deviceArgs(w seal.Write, d *wastore.Device) ([]any, error) {
 // DeleteChatState deletes the chat data of an account's former device, because the next device may belong to another
 // phone.
 func DeleteChatState(ctx context.Context, db *database.Client, c ownership.Cliente) error {
-	for _, table := range []string{"timers", "questions", "bot_pauses"} {
+	for _, table := range []string{"history_imports", "timers", "questions", "bot_pauses"} {
 		if _, err := db.Exec(ctx, "DELETE FROM "+table+" WHERE cliente = $1", int64(c)); err != nil {
 			return err
 		}

@@ -13,6 +13,7 @@ import (
 	"session-manager/node/store/chatindex"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
+	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/seal"
 )
@@ -71,6 +72,31 @@ func (ib *Inbox) withPending(ctx context.Context, put func(context.Context, *dec
 // put stores an event, its entry in the index, a decryption and a secret in one commit. d and secret may be nil; w is needed only for
 // them.
 func (ib *Inbox) put(ctx context.Context, w seal.Write, in account.Incoming, d *decryption, secret *messageSecret) error {
+	e, err := ib.newEvent(ctx, w, in, d, secret)
+	if err != nil {
+		return err
+	}
+	return ib.container.parts.Log.AppendOnce(ctx, e.Event, e.Put)
+}
+
+// PutImported stores events from the phone's history in one commit. It skips duplicates, and the events that the database rejects.
+func (ib *Inbox) PutImported(ctx context.Context, list []account.Incoming) (err error) {
+	events := make([]eventlog.NewEvent, len(list))
+	for i, in := range list {
+		if events[i], err = ib.newEvent(ctx, seal.Write{}, in, nil, nil); err != nil {
+			return err
+		}
+	}
+
+	return database.PutSkippingRejected(events, func(events []eventlog.NewEvent) error {
+		return ib.container.parts.Log.AppendAll(ctx, func(context.Context) ([]eventlog.NewEvent, error) { return events, nil })
+	})
+}
+
+// newEvent prepares what put stores.
+func (ib *Inbox) newEvent(
+	ctx context.Context, w seal.Write, in account.Incoming, d *decryption, secret *messageSecret,
+) (eventlog.NewEvent, error) {
 	e := account.Event{Name: cmp.Or(in.Event, account.EventMessage), At: in.Timestamp, Payload: in.JSON}
 	if e.Payload == nil {
 		e.Payload = []byte("{}")
@@ -79,12 +105,13 @@ func (ib *Inbox) put(ctx context.Context, w seal.Write, in account.Incoming, d *
 	if lid == nil && pn != nil { // WhatsApp nearly always sends the LID
 		known, err := ib.knownLID(ctx, pn.(string))
 		if err != nil {
-			return err
+			return eventlog.NewEvent{}, err
 		}
 		lid = known
 	}
+
 	entry := chatindex.EntryOf(e.Name, e.Payload)
-	return ib.container.parts.Log.AppendOnce(ctx, e, func(ctx context.Context, e account.Event) (int64, error) {
+	return eventlog.NewEvent{Event: e, Put: func(ctx context.Context, e account.Event) (int64, error) {
 		if err := ib.extendSecret(ctx, in); err != nil {
 			return 0, err
 		}
@@ -108,7 +135,7 @@ func (ib *Inbox) put(ctx context.Context, w seal.Write, in account.Incoming, d *
 			return 0, err
 		}
 		return n, entry.Put(ctx, ib.guard, e.Sequence)
-	})
+	}}, nil
 }
 
 // knownLID returns the LID that the account knows for a phone number, or nil.

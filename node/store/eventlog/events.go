@@ -55,6 +55,25 @@ func (l *Log) Put(ctx context.Context, name string, at time.Time, payload []byte
 
 // PutWith runs change in a fenced transaction, which also stores an event for each payload that it returns. change may run more than once.
 func (l *Log) PutWith(ctx context.Context, name string, change func(ctx context.Context) (payloads [][]byte, err error)) error {
+	insert := func(ctx context.Context, e account.Event) (int64, error) { return l.Insert(ctx, e, name+":"+e.ID) }
+
+	return l.AppendAll(ctx, func(ctx context.Context) (events []NewEvent, _ error) {
+		payloads, err := change(ctx)
+		for _, payload := range payloads {
+			events = append(events, NewEvent{account.Event{Name: name, At: time.Now(), Payload: payload}, insert})
+		}
+		return events, err
+	})
+}
+
+// NewEvent is an event with the function that writes it, as for AppendOnce.
+type NewEvent struct {
+	Event account.Event
+	Put   func(ctx context.Context, e account.Event) (int64, error)
+}
+
+// AppendAll runs list in a fenced transaction, which also stores the events that it returns. list may run more than once.
+func (l *Log) AppendAll(ctx context.Context, list func(ctx context.Context) ([]NewEvent, error)) error {
 	if err := l.lock(ctx); err != nil {
 		return err
 	}
@@ -62,16 +81,15 @@ func (l *Log) PutWith(ctx context.Context, name string, change func(ctx context.
 
 	var stored []account.Event
 	err := l.guard.Transact(ctx, func(ctx context.Context) error {
-		payloads, err := change(ctx)
-		now := database.FromMicros(database.Micros(time.Now()))
+		events, err := list(ctx)
 		stored = nil
-		for i := 0; err == nil && i < len(payloads); i++ {
-			e := account.Event{
-				ID: newEventID(now), Sequence: l.last + 1 + int64(i), Name: name, At: now, StoredAt: now, Payload: payloads[i],
-				Node: l.guard.DB.Process.Node, Epoch: l.guard.Hold.Token().String(),
+		for i := 0; err == nil && i < len(events); i++ {
+			e := l.stamp(events[i].Event, l.last+1+int64(len(stored)), l.guard.Hold.Token())
+
+			var rows int64
+			if rows, err = events[i].Put(ctx, e); rows > 0 {
+				stored = append(stored, e)
 			}
-			stored = append(stored, e)
-			_, err = l.Insert(ctx, e, name+":"+e.ID)
 		}
 		return err
 	})

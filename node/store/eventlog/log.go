@@ -79,10 +79,10 @@ func (l *Log) Append(
 		return false, err
 	}
 	defer l.unlock()
-	e.At, e.Node = database.FromMicros(database.Micros(e.At)), l.guard.DB.Process.Node
+
 	for {
-		token, now := l.guard.Hold.Token(), time.Now()
-		e.ID, e.Sequence, e.Epoch, e.StoredAt = newEventID(now), l.last+1, token.String(), database.FromMicros(database.Micros(now))
+		token := l.guard.Hold.Token()
+		e = l.stamp(e, l.last+1, token)
 		stored, err := insert(ctx, e)
 		switch {
 		case err == nil && !stored, errors.Is(err, ownership.ErrFenced), errors.Is(err, ErrKeyTaken): // nothing was written
@@ -107,6 +107,18 @@ func (l *Log) Append(
 			return false, err
 		}
 	}
+}
+
+// stamp returns an event with the fields that the log assigns. Its times have the store's precision.
+func (l *Log) stamp(e account.Event, sequence int64, token ownership.Token) account.Event {
+	now := time.Now()
+	e.ID = newEventID(now)
+	e.Sequence = sequence
+	e.At = database.FromMicros(database.Micros(e.At))
+	e.StoredAt = database.FromMicros(database.Micros(now))
+	e.Node = l.guard.DB.Process.Node
+	e.Epoch = token.String()
+	return e
 }
 
 // isSequenceTaken reports whether the sequence number was already used, by a statement whose outcome was unknown.

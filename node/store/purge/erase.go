@@ -60,6 +60,7 @@ var eraseAccount = []string{
 		"webhook, cliente, sequence"),
 	database.BatchDelete("files", "cliente = $1", "cliente, id, sender"),
 	database.BatchDelete("questions", "cliente = $1", "cliente, chat"),
+	database.BatchDelete("history_imports", "cliente = $1", "cliente"),
 	database.BatchDelete("bot_pauses", "cliente = $1", "cliente, chat"),
 	database.BatchDelete("chatwoot_messages", "cliente = $1", "webhook, key"),
 	database.BatchDelete("chatwoot_contacts", "cliente = $1", "webhook, source_id"),

@@ -69,6 +69,7 @@ var Tables = []Table{
 		Content: "a file can be downloaded, with its name and thumbnail, for as long as WhatsApp has it",
 	},
 	{Name: "questions", Account: "cliente", Person: Deleted, Number: Deleted, Content: None},
+	{Name: "history_imports", Account: "cliente", Person: None, Number: Deleted, Content: None},
 	{Name: "bot_pauses", Account: "cliente", Person: Deleted, Number: Deleted, Content: None},
 	{Name: "timers", Account: "cliente", Person: "later messages to the person must still disappear", Number: Deleted, Content: None},
 	{Name: "message_counts", Account: "cliente", Person: None, Number: None, Content: None},

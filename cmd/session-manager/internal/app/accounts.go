@@ -9,6 +9,7 @@ import (
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/node/store"
+	"session-manager/node/store/device"
 	"session-manager/node/store/usage"
 	"session-manager/router"
 	"session-manager/router/api"
@@ -100,7 +101,8 @@ func (a accountLister) Get(ctx context.Context, c ownership.Cliente) (api.Accoun
 	}
 	info := a.describe(&entry)
 	info.Storage = a.usage.Usage(ctx, c)
-	return info, queues, true, nil
+	info.History, err = device.ReadHistoryImport(ctx, a.store.DB, c)
+	return info, queues, true, err
 }
 
 // describe returns the current state of an account. The stored snapshot is valid only while the process that saved it

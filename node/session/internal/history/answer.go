@@ -20,6 +20,8 @@ import (
 type EventStore interface {
 	// Put stores an event. Storing it again with the same time and payload has no effect.
 	Put(ctx context.Context, event string, at time.Time, payload []byte) error
+	// PutWith runs change in a transaction, which also stores an event for each payload that it returns. change may run more than once.
+	PutWith(ctx context.Context, event string, change func(ctx context.Context) (payloads [][]byte, err error)) error
 }
 
 // answer collects the content of a chunk that answers a request for history.
@@ -42,7 +44,8 @@ func (r *Requester) expect(ctx context.Context, id string) (*answer, error) {
 	if !ok || json.Unmarshal(event.Payload, &m) != nil || m.Chat == "" {
 		return nil, err
 	}
-	a := &answer{record: request, event: payload.ChatHistory{ID: id, Chat: m.Chat}, messages: messageHeap{cutoffs: make(cutoffs)}}
+	a := &answer{record: request, event: payload.ChatHistory{ID: id, Chat: m.Chat}}
+	a.messages = messageHeap{limit: recentLimit, cutoffs: make(cutoffs)}
 	if !m.Group {
 		a.event.Person = m.Person
 	}
@@ -80,21 +83,26 @@ func (im *Importer) storeAnswer(ctx context.Context, client *whatsmeow.Client, a
 
 	// Times in history are whole seconds, and the order of storing breaks ties. So a message from the anchor's second would follow it.
 	latest := time.UnixMicro(a.Anchor - 1)
+	imported := im.receiver.NewImport(client, false)
 	for _, m := range a.messages.oldestFirst() {
 		at := m.event.Info.Timestamp
 		if at.After(latest) {
 			at = latest
 		}
-		event, ok := im.receiver.StoreHistorical(ctx, client, m.event, at)
-		if !ok {
-			return account.ErrStoreUnavailable
+		isShown, err := imported.Add(ctx, m.event, at)
+		if err != nil {
+			return err
 		}
-		if event == account.EventMessage || event == account.EventSent {
+		if isShown {
 			a.event.Count++
 			// Without a new anchor, the next request would return the same messages.
 			a.event.More = a.event.More || a.phoneHasMore && canAnchor(m.event.Info.ID, m.event.Info.IsFromMe)
 		}
 	}
+	if err := imported.Flush(ctx); err != nil {
+		return err
+	}
+
 	// The record comes before the event, because a caller may react to the event with the next request.
 	if a.AnsweredAt.IsZero() {
 		a.AnsweredAt = time.Now()

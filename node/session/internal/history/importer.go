@@ -2,6 +2,7 @@ package history
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,6 +39,9 @@ type Store interface {
 	NextChunk(ctx context.Context, after []byte) (key, announcement []byte, err error)
 	// MarkChunkDone deletes the announcement with that key.
 	MarkChunkDone(ctx context.Context, key []byte) error
+	// Progress returns the progress of the import, which is zero if none has begun since the last link.
+	Progress(ctx context.Context) (account.HistoryImport, error)
+	PutProgress(ctx context.Context, p account.HistoryImport) error
 	// PutNames stores the names that people have chosen for themselves.
 	PutNames(ctx context.Context, names map[types.JID]string) error
 }
@@ -83,8 +87,9 @@ type Importer struct {
 
 	unlinkedAt func() time.Time
 
-	work sync.WaitGroup // the import goroutine
-	wake chan struct{}  // capacity 1: signals a new chunk
+	work         sync.WaitGroup // the import goroutine
+	wake         chan struct{}  // capacity 1: signals a new chunk
+	stopWatching func() bool    // stops the timer of watchSilence; used only by that goroutine, and after it
 
 	mu      sync.Mutex // guards the fields below; acquired before conn's lock
 	pending bool       // the store may have chunks
@@ -98,6 +103,7 @@ func NewImporter(c *conn.Conn, cfg Config) *Importer {
 	return &Importer{
 		conn: c, store: cfg.Store, chats: cfg.Chats, shared: cfg.Shared, timers: cfg.Timers, subjects: cfg.Subjects, receiver: cfg.Receiver,
 		requester: cfg.Requester, events: cfg.Events, unlinkedAt: cfg.UnlinkedAt, wake: make(chan struct{}, 1),
+		stopWatching: func() bool { return false },
 	}
 }
 
@@ -117,8 +123,8 @@ func (im *Importer) Finished() bool {
 	return im.hasLast && !im.pending && !im.running
 }
 
-// Resume continues the import after a login, if chunks are left.
-func (im *Importer) Resume() { im.start(false) }
+// Resume continues the import after a login, if chunks are left or more may come.
+func (im *Importer) Resume() { im.start(im.isFull()) }
 
 const (
 	// chunkTimeout bounds the import of one chunk, which holds a download slot until it ends.
@@ -131,19 +137,30 @@ const (
 // followed by the latest chats.
 var chunkOrder = map[waE2E.HistorySyncType]byte{
 	waE2E.HistorySyncType_ON_DEMAND: 0, waE2E.HistorySyncType_INITIAL_BOOTSTRAP: 1, waE2E.HistorySyncType_NON_BLOCKING_DATA: 2,
-	waE2E.HistorySyncType_PUSH_NAME: 3, waE2E.HistorySyncType_RECENT: 4,
+	waE2E.HistorySyncType_PUSH_NAME: 3, waE2E.HistorySyncType_RECENT: 4, waE2E.HistorySyncType_FULL: firstFullRank,
+}
+
+const firstFullRank = 64
+
+// rankOf returns a chunk's place in the order of importing, and whether its kind is imported. Each chunk with messages is older than the one
+// before, whose cutoffs apply to it.
+func rankOf(chunk *waE2E.HistorySyncNotification) (rank byte, ok bool) {
+	rank, ok = chunkOrder[chunk.GetSyncType()]
+	switch chunk.GetSyncType() {
+	case waE2E.HistorySyncType_RECENT:
+		rank += byte(min(chunk.GetChunkOrder(), uint32(firstFullRank-1-rank)))
+	case waE2E.HistorySyncType_FULL:
+		rank += byte(min(chunk.GetChunkOrder(), uint32(math.MaxUint8-rank)))
+	}
+	return rank, ok
 }
 
 // HandleNotification stores the announcement of a chunk and starts the import. It returns false if WhatsApp must
 // deliver the announcement again.
 func (im *Importer) HandleNotification(connCtx context.Context, info *types.MessageInfo, chunk *waE2E.HistorySyncNotification) bool {
-	order, ok := chunkOrder[chunk.GetSyncType()]
-	if !ok {
+	order, ok := rankOf(chunk)
+	if !ok || chunk.GetSyncType() == waE2E.HistorySyncType_FULL && !im.isFull() {
 		return true
-	}
-	isRecent := chunk.GetSyncType() == waE2E.HistorySyncType_RECENT
-	if isRecent { // each chunk is older than the one before, whose cutoffs apply to it
-		order += byte(min(chunk.GetChunkOrder(), uint32(math.MaxUint8-order)))
 	}
 
 	announcement, err := proto.Marshal(chunk)
@@ -160,7 +177,7 @@ func (im *Importer) HandleNotification(connCtx context.Context, info *types.Mess
 
 	im.mu.Lock()
 	defer im.mu.Unlock()
-	im.hasLast = im.hasLast || isRecent && chunk.GetProgress() == 100
+	im.hasLast = im.hasLast || chunk.GetSyncType() == waE2E.HistorySyncType_RECENT && chunk.GetProgress() == 100
 	return true
 }
 
@@ -193,7 +210,7 @@ func (im *Importer) run() {
 		}
 		im.pending = false
 		im.mu.Unlock()
-		if im.importAll(connCtx, client) {
+		if complete := im.importAll(connCtx, client); im.watchSilence(connCtx) == nil && complete {
 			backoff = minBackoff
 			continue
 		}
@@ -215,6 +232,7 @@ func (im *Importer) Close() {
 	im.closed = true
 	im.mu.Unlock()
 	im.work.Wait()
+	im.stopWatching()
 }
 
 // importAll imports the stored chunks one by one. It returns false if some must be retried.
@@ -229,30 +247,49 @@ func (im *Importer) importAll(connCtx context.Context, client *whatsmeow.Client)
 			return complete
 		}
 		last = key
+
 		var chunk waE2E.HistorySyncNotification
 		if err = proto.Unmarshal(announcement, &chunk); err == nil {
-			err = im.importChunk(connCtx, client, &chunk)
+			err = im.finishChunk(connCtx, client, key, &chunk)
 		}
 		if connCtx.Err() != nil {
 			return false
 		}
-		kind := chunk.GetSyncType().String()
-		if err != nil && !isPermanent(err) {
+		if err != nil {
 			im.conn.LogLimiter.Log(im.conn.Log, slog.LevelWarn,
-				"downloading a history chunk failed; retrying", err, "piece", kind)
+				"downloading a history chunk failed; retrying", err, "piece", chunk.GetSyncType().String())
 			if im.importsMessages(&chunk) { // importing older messages first could leave a gap
 				return false
 			}
 			complete = false
-			continue
-		}
-		if err != nil {
-			im.conn.Log.Warn("importing a history chunk failed; skipping the rest of it", "piece", kind, "err", err)
-		}
-		if err := im.store.MarkChunkDone(connCtx, key); err != nil {
-			return false
 		}
 	}
+}
+
+// finishChunk imports a chunk, as far as that is possible, and marks it as done. After an error, it must be retried.
+func (im *Importer) finishChunk(connCtx context.Context, client *whatsmeow.Client, key []byte, chunk *waE2E.HistorySyncNotification) error {
+	var progress *account.HistoryImport
+	if im.importsMessages(chunk) {
+		before, err := im.beginChunk(connCtx, chunk)
+		if err != nil {
+			return err
+		}
+		progress = &before
+	}
+
+	err := im.importChunk(connCtx, client, chunk, progress)
+	if connCtx.Err() != nil || err != nil && !isPermanent(err) {
+		return cmp.Or(connCtx.Err(), err)
+	}
+	if err != nil {
+		im.conn.Log.Warn("importing a history chunk failed; skipping the rest of it", "piece", chunk.GetSyncType().String(), "err", err)
+	}
+
+	if progress == nil {
+		return im.store.MarkChunkDone(connCtx, key)
+	}
+	progress.HasLostChunk = progress.HasLostChunk || err != nil
+	return im.storeProgress(connCtx, afterChunk(*progress, chunk, im.isFull(), time.Now()), key)
 }
 
 // errUnreadable means that a chunk was downloaded but can't be read to its end. A retry wouldn't help.
@@ -261,7 +298,9 @@ var errUnreadable = errors.New("history chunk is unreadable")
 func isPermanent(err error) bool { return errors.Is(err, errUnreadable) || errors.Is(err, ErrGone) }
 
 // importChunk downloads a chunk and stores its content.
-func (im *Importer) importChunk(connCtx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification) (err error) {
+func (im *Importer) importChunk(
+	connCtx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification, progress *account.HistoryImport,
+) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			im.conn.Node.Metrics.Panics.Inc()
@@ -297,7 +336,7 @@ func (im *Importer) importChunk(connCtx context.Context, client *whatsmeow.Clien
 		return err
 	}
 	defer im.shared.parses.Release(holder, 1)
-	return im.readChunk(ctx, client, chunk, expected, in)
+	return im.readChunk(ctx, client, chunk, expected, in, progress)
 }
 
 func (im *Importer) download(ctx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification) (io.ReadCloser, error) {

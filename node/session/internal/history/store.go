@@ -1,22 +1,20 @@
 package history
 
 import (
-	"cmp"
-	"container/heap"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"slices"
+	"time"
 
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/proto/waE2E"
 	"go.mau.fi/whatsmeow/proto/waWeb"
 	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/types"
-	"go.mau.fi/whatsmeow/types/events"
-	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
 	"session-manager/node/session/internal/addr"
@@ -25,15 +23,17 @@ import (
 const (
 	// batchSize is how many people, tokens and secrets are stored at once.
 	batchSize = 500
-	// maxOldMessages and maxOldBytes limit the messages of one chunk that become events. The latest ones are kept.
-	maxOldMessages, maxOldBytes = 2000, 16 << 20
+	// maxOldMessages limits the messages of one chunk that become events, unless the account imports its full history.
+	maxOldMessages = 2000
 )
 
 // readChunk stores what whatsmeow and later sends need from a chunk: people's LIDs and names, their privacy tokens, the
 // salt from which whatsmeow derives missing tokens, the timers of chats, and message secrets. Messages become events
-// only if the account's settings ask for it, or if the chunk answers a request. expected is nil for other chunks.
+// only if the account's settings ask for it, or if the chunk answers a request. expected is nil for other chunks. readChunk counts the
+// messages that the settings ask for in progress, which is nil if there are none.
 func (im *Importer) readChunk(
 	ctx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification, expected *answer, in io.Reader,
+	progress *account.HistoryImport,
 ) error {
 	b := &batch{ctx: ctx, device: client.Store, store: im.store}
 	b.reset()
@@ -52,10 +52,14 @@ func (im *Importer) readChunk(
 		},
 	}
 
-	var old messageHeap
+	old := messageHeap{limit: recentLimit}
 	keywords := im.receiver.ImportedKeywords(im.unlinkedAt())
 	states := make(map[types.JID]ChatState)
-	if im.importsMessages(chunk) {
+	if progress != nil {
+		if im.isFull() {
+			old.limit = limit{min(fullLimit.messages, max(maxImported-progress.Imported, 0)), fullLimit.bytes}
+		}
+
 		var err error
 		if old.cutoffs, err = im.requester.records.cutoffs(ctx, client.Store); err != nil {
 			return err
@@ -88,17 +92,13 @@ func (im *Importer) readChunk(
 	if expected != nil && readErr == nil {
 		return im.storeAnswer(ctx, client, expected)
 	}
-	if _, err := im.trimToRoom(ctx, &old); err != nil {
-		return err
-	}
-	if err := im.storeOld(ctx, client, old); err != nil {
-		return err
-	}
-	if err := im.storeChats(ctx, client, states, old.all); err != nil && !errors.Is(err, account.ErrValueRejected) {
-		return err
-	}
-	if err := im.requester.records.putCutoffs(ctx, client.Store, old.cutoffs); err != nil {
-		return err
+	if progress != nil {
+		if err := im.storeOld(ctx, client, chunk, &old, progress); err != nil {
+			return err
+		}
+		if err := im.storeChats(ctx, client, states, old.all); err != nil && !errors.Is(err, account.ErrValueRejected) {
+			return err
+		}
 	}
 
 	if readErr != nil && !errors.Is(readErr, account.ErrStoreUnavailable) {
@@ -109,20 +109,46 @@ func (im *Importer) readChunk(
 
 // importsMessages reports whether the account's settings ask for the messages of a chunk.
 func (im *Importer) importsMessages(chunk *waE2E.HistorySyncNotification) bool {
-	kind := chunk.GetSyncType()
-	return im.conn.Settings().History == account.HistoryRecent &&
-		(kind == waE2E.HistorySyncType_INITIAL_BOOTSTRAP || kind == waE2E.HistorySyncType_RECENT)
+	switch chunk.GetSyncType() {
+	case waE2E.HistorySyncType_INITIAL_BOOTSTRAP, waE2E.HistorySyncType_RECENT:
+		return im.conn.Settings().ImportsHistory()
+	case waE2E.HistorySyncType_FULL:
+		return im.isFull()
+	}
+	return false
 }
 
-// storeOld stores the events of old messages in the order in which they were written. Duplicates are ignored, in case
-// the chunk is imported again.
-func (im *Importer) storeOld(ctx context.Context, client *whatsmeow.Client, old messageHeap) error {
+// storeOld stores those of a chunk's messages that fit, in the order in which they were written. Duplicates are ignored, in case the chunk
+// is imported again.
+func (im *Importer) storeOld(
+	ctx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification, old *messageHeap, progress *account.HistoryImport,
+) error {
+	if _, err := im.trimToRoom(ctx, old); err != nil {
+		return err
+	}
+	progress.Skipped += old.added - len(old.all)
+
+	// Times in history are whole seconds, and the order of storing breaks ties. But a later chunk has the older messages, so each chunk's
+	// times are shifted by less than the previous one's, and by less than the millisecond that callers see.
+	rank, _ := rankOf(chunk)
+	shift := time.Duration(math.MaxUint8-rank) * time.Microsecond
+
+	imported := im.receiver.NewImport(client, im.isFull())
 	for _, m := range old.oldestFirst() {
-		if _, ok := im.receiver.StoreHistorical(ctx, client, m.event, m.event.Info.Timestamp); !ok {
-			return account.ErrStoreUnavailable
+		m.event.Info.Timestamp = m.event.Info.Timestamp.Add(shift)
+		isShown, err := imported.Add(ctx, m.event, m.event.Info.Timestamp)
+		if err != nil {
+			return err
+		}
+		if isShown {
+			progress.Imported++
 		}
 	}
-	return nil
+
+	if err := imported.Flush(ctx); err != nil {
+		return err
+	}
+	return im.requester.records.putCutoffs(ctx, client.Store, old.cutoffs)
 }
 
 // batch holds what was read from a chunk and isn't stored yet.
@@ -170,58 +196,4 @@ func (b *batch) flush() error {
 		return b.device.MsgSecrets.PutMessageSecrets(b.ctx, b.secrets)
 	}
 	return nil
-}
-
-// oldMessage is an entry of a messageHeap.
-type oldMessage struct {
-	event       *events.Message
-	order, size int
-}
-
-// compare orders messages oldest first. Phones list the latest first, which orders those of the same second.
-func (m oldMessage) compare(other oldMessage) int {
-	return cmp.Or(m.event.Info.Timestamp.Compare(other.event.Info.Timestamp), cmp.Compare(other.order, m.order))
-}
-
-// messageHeap keeps the latest messages, with the oldest of them on top.
-type messageHeap struct {
-	all          []oldMessage
-	added, bytes int
-	cutoffs      cutoffs
-}
-
-func (h *messageHeap) add(m *events.Message) {
-	if h.cutoffs.excludes(&m.Info) {
-		return
-	}
-
-	h.added++
-	one := oldMessage{m, h.added, proto.Size(m.SourceWebMsg)}
-	h.bytes += one.size
-	heap.Push(h, one)
-	for len(h.all) > maxOldMessages || h.bytes > maxOldBytes {
-		dropped := heap.Pop(h).(oldMessage)
-		h.bytes -= dropped.size
-		h.cutoffs.add(&dropped.event.Info)
-	}
-}
-
-// oldestFirst sorts the messages in place and returns them.
-func (h *messageHeap) oldestFirst() []oldMessage {
-	slices.SortFunc(h.all, oldMessage.compare)
-	return h.all
-}
-
-func (h *messageHeap) Len() int { return len(h.all) }
-
-func (h *messageHeap) Less(i, j int) bool { return h.all[i].compare(h.all[j]) < 0 }
-
-func (h *messageHeap) Swap(i, j int) { h.all[i], h.all[j] = h.all[j], h.all[i] }
-
-func (h *messageHeap) Push(m any) { h.all = append(h.all, m.(oldMessage)) }
-
-func (h *messageHeap) Pop() any {
-	last := h.all[len(h.all)-1]
-	h.all = h.all[:len(h.all)-1]
-	return last
 }

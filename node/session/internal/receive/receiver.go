@@ -28,6 +28,8 @@ type Store interface {
 	// PutIncoming stores an incoming event. Duplicates are ignored. It fails with ErrValueRejected or
 	// ErrStoreUnavailable.
 	PutIncoming(ctx context.Context, in account.Incoming) error
+	// PutImported stores events from the phone's history in one commit. It skips duplicates and rejected events.
+	PutImported(ctx context.Context, list []account.Incoming) error
 	// RecordReceipt queues a receipt for messages that the account has sent. It doesn't block.
 	RecordReceipt(r account.Receipt)
 	// WaitForReceipts returns nil once the queued receipts are stored.

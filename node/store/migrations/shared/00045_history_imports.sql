@@ -1,0 +1,12 @@
+-- +goose Up
+
+-- The progress of the import that follows each account's last link (account.HistoryImport).
+CREATE TABLE history_imports (
+	cliente         BIGINT  PRIMARY KEY,
+	state           TEXT    NOT NULL,
+	imported        BIGINT  NOT NULL,
+	skipped         BIGINT  NOT NULL,
+	may_be_complete BOOLEAN NOT NULL,
+	has_lost_chunk  BOOLEAN NOT NULL,
+	updated_at      BIGINT  NOT NULL
+);
