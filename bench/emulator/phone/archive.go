@@ -16,14 +16,19 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// maxArchived limits the messages that a phone keeps for its linked devices.
-const maxArchived = 10_000
+// maxArchived limits the messages that a phone keeps for its linked devices, besides up to maxOld from AddOldMessages.
+const (
+	maxArchived = 10_000
+	maxOld      = 500_000
+)
 
 // archive holds the messages that a phone can supply to its linked devices, and their requests for them.
 type archive struct {
 	messages []archived // oldest first
 	requests []Request
 	policy   RequestPolicy
+	old      int // the number of messages with isOld
+	unsent   []fullChunk
 }
 
 // archived is a message in an archive.
@@ -35,6 +40,7 @@ type archived struct {
 	content  []byte // a waE2E.Message, which is much smaller when encoded
 	byDevice bool   // one of the account's linked devices wrote it
 	viewOnce bool
+	isOld    bool // it comes from AddOldMessages
 }
 
 // add appends a message. It ignores statuses and channel posts.
@@ -42,8 +48,12 @@ func (a *archive) add(m archived, content *waE2E.Message) {
 	if m.chat.Server != types.HiddenUserServer && m.chat.Server != types.GroupServer {
 		return
 	}
-	if len(a.messages) >= maxArchived {
-		a.messages = slices.Delete(a.messages, 0, maxArchived/2)
+	if len(a.messages)-a.old >= maxArchived {
+		newer := len(a.messages) - maxArchived/2
+		a.messages = append(oldAmong(a.messages[:newer]), a.messages[newer:]...)
+	}
+	if m.isOld {
+		a.old++
 	}
 	m.content, _ = proto.Marshal(content) // never fails: the message has been encoded before
 	m.viewOnce = isViewOnce(content)
@@ -91,6 +101,8 @@ func (p *Phone) webMessage(m archived) (*waWeb.WebMessageInfo, error) {
 type OldChat struct {
 	Chat     string       `json:"chat"`     // a phone number or a group JID
 	Messages []OldMessage `json:"messages"` // oldest first
+	// Count, in place of Messages, generates the texts "old 1" and so on. They end a year ago, and seven share each second.
+	Count int `json:"count,omitempty"`
 }
 
 // OldMessage is a text in an OldChat.
@@ -102,14 +114,20 @@ type OldMessage struct {
 	At time.Time `json:"at,omitzero"`
 }
 
-// AddOldMessages gives a phone messages without sending them, and returns their IDs. Linked devices get them only on request.
+// AddOldMessages gives a phone messages without sending them, and returns their IDs. Linked devices get them only on request, or
+// in a full history.
 func (ps *Phones) AddOldMessages(number string, old OldChat) ([]string, error) {
 	p, err := ps.find(number)
 	if err != nil {
 		return nil, err
 	}
-	if old.Chat == "" || len(old.Messages) == 0 || len(old.Messages) > maxArchived/2 {
-		return nil, fmt.Errorf("%w: want a chat and 1 to %d messages", server.ErrBadInput, maxArchived/2)
+	if len(old.Messages) == 0 && old.Count > 0 && old.Count <= maxOld {
+		old.Messages = generateOld(old.Count, p.server.Now().AddDate(-1, 0, 0))
+	} else if old.Count != 0 {
+		return nil, fmt.Errorf("%w: want either messages or a count of 1 to %d", server.ErrBadInput, maxOld)
+	}
+	if old.Chat == "" || len(old.Messages) == 0 {
+		return nil, fmt.Errorf("%w: want a chat and its messages", server.ErrBadInput)
 	}
 	target, err := p.newOutgoing(old.Chat)
 	if err != nil {
@@ -133,11 +151,16 @@ func (ps *Phones) AddOldMessages(number string, old OldChat) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		added.add(archived{id: ids[i], chat: target.to, author: author.User, at: m.At}, text)
+		added.add(archived{id: ids[i], chat: target.to, author: author.User, at: m.At, isOld: true}, text)
 	}
 	p.mail.waitProcessed()
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if p.archive.old+added.old > maxOld {
+		return nil, fmt.Errorf("%w: a phone has at most %d old messages", server.ErrBadInput, maxOld)
+	}
+	p.archive.old += added.old
+
 	next := p.server.Now()
 	if len(p.archive.messages) > 0 {
 		next = p.archive.messages[0].at

@@ -33,7 +33,12 @@ func (p *Phone) sendHistory(device types.JID, keys *node) error {
 			return err
 		}
 	}
-	return nil
+
+	if !p.server.TakeFullHistoryRequest(device) {
+		return nil
+	}
+	p.planFullHistory(device)
+	return p.sendFullHistory()
 }
 
 // sendChunk sends one history chunk to a linked device, inline or as a file.

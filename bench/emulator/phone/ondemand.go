@@ -1,6 +1,7 @@
 package phone
 
 import (
+	"fmt"
 	"slices"
 
 	"go.mau.fi/whatsmeow/proto/waCommon"
@@ -8,6 +9,8 @@ import (
 	"go.mau.fi/whatsmeow/proto/waHistorySync"
 	"go.mau.fi/whatsmeow/types"
 	"google.golang.org/protobuf/proto"
+
+	"session-manager/bench/emulator/server"
 )
 
 // A linked device can ask its phone for the messages that precede a known one, and for a message that it couldn't read. A phone that
@@ -44,19 +47,24 @@ type Request struct {
 type RequestPolicy struct {
 	// Ignore drops the requests. In contrast, a phone with the fault "away" answers them when it returns.
 	Ignore bool `json:"ignore"`
+	// StopAfterChunks, unless it is 0, interrupts a full history after that many chunks. A later policy may let it continue.
+	StopAfterChunks int `json:"stop_after_chunks,omitempty"`
 }
 
 // SetRequestPolicy sets how a phone treats the requests for messages that arrive afterwards.
 func (ps *Phones) SetRequestPolicy(number string, policy RequestPolicy) error {
+	if policy.StopAfterChunks < 0 {
+		return fmt.Errorf("%w: stop_after_chunks must not be negative", server.ErrBadInput)
+	}
 	p, err := ps.find(number)
 	if err != nil {
 		return err
 	}
 	p.mail.waitProcessed()
 	p.mu.Lock()
-	defer p.mu.Unlock()
 	p.archive.policy = policy
-	return nil
+	p.mu.Unlock()
+	return p.sendFullHistory()
 }
 
 // Requests returns the requests for messages that a phone has handled, oldest first. Like Inbox, it waits for pending stanzas.

@@ -56,6 +56,18 @@ func (s *Server) InlinesHistory(device types.JID) bool {
 	return d != nil && d.keys.inlineHistory
 }
 
+// TakeFullHistoryRequest reports whether a device requested the full history when it was paired. It returns true only once.
+func (s *Server) TakeFullHistoryRequest(device types.JID) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	d := s.deviceLocked(device)
+	if d == nil || !d.keys.wantsFullHistory {
+		return false
+	}
+	d.keys.wantsFullHistory = false
+	return true
+}
+
 // SendPeer sends a peer message from a phone to one of its linked devices, if the device is connected.
 func (s *Server) SendPeer(device types.JID, id string, enc *node) {
 	s.mu.Lock()

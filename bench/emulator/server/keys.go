@@ -15,11 +15,12 @@ import (
 
 // deviceKeys holds a linked device's public Signal keys.
 type deviceKeys struct {
-	registration  uint32
-	identity      [32]byte
-	signed        stanza.SignedKey
-	oneTime       []stanza.OneTimeKey // in upload order; each is handed out once
-	inlineHistory bool                // the device requested inline history when it was paired
+	registration     uint32
+	identity         [32]byte
+	signed           stanza.SignedKey
+	oneTime          []stanza.OneTimeKey // in upload order; each is handed out once
+	inlineHistory    bool                // the device requested inline history when it was paired
+	wantsFullHistory bool                // the device requested the full history then, and the phone hasn't begun to send it
 }
 
 func keysOfRegistration(reg *waWa6.ClientPayload_DevicePairingRegistrationData) (deviceKeys, error) {
@@ -32,6 +33,7 @@ func keysOfRegistration(reg *waWa6.ClientPayload_DevicePairingRegistrationData) 
 	var props waCompanionReg.DeviceProps
 	if proto.Unmarshal(reg.GetDeviceProps(), &props) == nil {
 		k.inlineHistory = props.GetHistorySyncConfig().GetInlineInitialPayloadInE2EeMsg()
+		k.wantsFullHistory = props.GetRequireFullSync()
 	}
 	var err error
 	k.signed, err = stanza.NewSignedKey(k.identity, reg.GetESkeyID(), reg.GetESkeyVal(), reg.GetESkeySig())

@@ -85,7 +85,8 @@ export class Companion {
       markOnlineOnConnect: false,
       appStateMacVerification: { patch: true, snapshot: true }, // off by default in Baileys
       retryRequestDelayMs: 10,
-      transactionOpts: { maxCommitRetries: 10, delayBetweenTriesMs: 10 }
+      transactionOpts: { maxCommitRetries: 10, delayBetweenTriesMs: 10 },
+      ...this.config
     })
     this.sock = sock
     for (const tag of ['message', 'receipt']) {
@@ -178,9 +179,9 @@ export class Companion {
 }
 
 // paired links a new companion to a phone and waits for it to log in. state is the initial auth state; the default is a new one in
-// memory.
-export async function paired(number, state) {
-  const c = new Companion(number, state).connect()
+// memory. config overrides options of the socket.
+export async function paired(number, state, config) {
+  const c = Object.assign(new Companion(number, state), { config }).connect()
   const device = (await world.phone(number).scan(await c.qr())).device
   await c.opened()
   if (c.device !== device) throw new Error(`the companion's device is ${c.device}, but the phone linked ${device}`)

@@ -32,12 +32,25 @@ async function fetchOlder(count, key) {
   const id = await companion.sock.fetchMessageHistory(count, key, anchor.messageTimestamp)
   const notice = await companion.until(`the answer to ${id}`, () => companion.messages()
     .map(m => m.message.protocolMessage?.historySyncNotification).find(n => n?.peerDataRequestSessionId === id))
+  return download(notice)
+}
+
+/**
+ * download returns an announced chunk as Baileys reads it.
+ * @param {proto.Message.IHistorySyncNotification} notice
+ * @returns {Promise<{chats: proto.IConversation[], messages: proto.IWebMessageInfo[], syncType: number}>}
+ */
+async function download(notice) {
   // Baileys' downloadHistory always connects to WhatsApp's real media host, so this takes the same steps with the emulator's.
   const host = (await companion.sock.refreshMediaConn()).hosts[0].hostname
   must(/^(127\.[0-9.]+|localhost):\d+$/.test(host), `the emulator announced the media host ${host}, which is not local`)
   const packed = await buffer(await downloadContentFromMessage(notice, 'md-msg-hist', { host }))
   return processHistoryMessage(proto.HistorySync.decode(inflateSync(packed)))
 }
+
+/** @returns {proto.Message.IHistorySyncNotification[]} the announcements of the full history that the companion has received */
+const fullNotices = () => companion.messages().map(m => m.message.protocolMessage?.historySyncNotification)
+  .filter(n => n?.syncType === proto.HistorySync.HistorySyncType.FULL)
 
 /** @type {[string, () => Promise<void>][]} */
 export const historyChecks = [
@@ -80,6 +93,29 @@ export const historyChecks = [
       .some(m => m.message.protocolMessage?.peerDataOperationRequestResponseMessage?.stanzaId === request))
     must(textOf((await companion.received(anchor.key.id, from)).message) === 'now', 'the copy has another text')
     await until('an empty queue', async () => await world.queued(companion.device) === 0)
+    await companion.end()
+  }],
+
+  ['the phone sends no full history to a device that does not ask', async () => {
+    await own.do('history', { chat: FRIEND, count: 5000 })
+    companion = await paired(OWN, undefined, { syncFullHistory: false })
+    await fetchOlder(1, anchor.key) // the answer follows all chunks
+    must(fullNotices().length === 0, 'a full history was announced')
+    await companion.end()
+  }],
+
+  ['the phone sends the full history when Baileys asks, newest first, and queues it while Baileys is offline', async () => {
+    await own.do('requests', { stop_after_chunks: 1 })
+    companion = await paired(OWN, undefined, { syncFullHistory: true })
+    await companion.until('the first chunk', () => fullNotices().length === 1)
+    await until('an empty queue', async () => await world.queued(companion.device) === 0)
+    await companion.end()
+    await own.do('requests', {})
+    await companion.connect().until('the last chunk', () => fullNotices().some(n => n.progress === 100))
+
+    const [first, last] = await Promise.all(fullNotices().map(async n => (await download(n)).messages.map(m => textOf(m.message))))
+    must(first.length === 5000 && first[0] === 'three', `the first chunk has ${first.length} messages, from ${first[0]}`)
+    must(last.join() === 'old 3,old 2,old 1', `the last chunk has ${last}`)
     await companion.end()
   }]
 ]
