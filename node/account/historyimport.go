@@ -23,9 +23,9 @@ type HistoryImport struct {
 	Skipped   int // messages that exceeded a limit
 	UpdatedAt time.Time
 
-	// MayBeComplete means that the recent history has arrived, and nothing older. A phone that has no older messages doesn't say so.
-	MayBeComplete bool
-	HasLostChunk  bool
+	HasAllRecent bool // the last chunk of the recent history is imported
+	HasFullChunk bool // the phone has begun to send older messages
+	HasLostChunk bool
 }
 
 // At returns the import as it is at a time, if nothing arrives until then.
@@ -34,7 +34,7 @@ func (h HistoryImport) At(now time.Time) HistoryImport {
 	case h.State == "":
 		h.State = HistoryNotStarted
 	case h.State != HistoryImporting || now.Sub(h.UpdatedAt) < HistoryPatience:
-	case h.MayBeComplete && !h.HasLostChunk:
+	case h.HasAllRecent && !h.HasFullChunk && !h.HasLostChunk: // a phone that has no older messages doesn't say so
 		h.State = HistoryDone
 	default:
 		h.State = HistoryStalled

@@ -3,6 +3,7 @@ package session
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"maps"
 	"slices"
 
@@ -47,6 +48,28 @@ func (acct *fakeAccount) MarkChunkDone(_ context.Context, key []byte) error {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	delete(acct.chunks, string(key))
+	return nil
+}
+
+func (acct *fakeAccount) Progress(context.Context) (p account.HistoryImport, _ error) {
+	acct.update(func() { p = acct.historyImport })
+	return p, nil
+}
+
+func (acct *fakeAccount) PutProgress(_ context.Context, p account.HistoryImport) error {
+	acct.update(func() { acct.historyImport = p })
+	return nil
+}
+
+func (acct *fakeAccount) PutImported(ctx context.Context, list []account.Incoming) error {
+	if acct.onImport != nil {
+		acct.onImport(list[0])
+	}
+	for _, in := range list {
+		if err := acct.PutIncoming(ctx, in); err != nil && !errors.Is(err, account.ErrValueRejected) {
+			return err
+		}
+	}
 	return nil
 }
 

@@ -108,8 +108,12 @@ func (*fakeAccount) ImportOptOuts(context.Context, []address.Chat) ([]account.Im
 	return nil, errors.ErrUnsupported
 }
 
-func (*fakeAccount) PutWith(context.Context, string, func(context.Context) ([][]byte, error)) error {
-	return errors.ErrUnsupported
+func (acct *fakeAccount) PutWith(ctx context.Context, event string, change func(context.Context) ([][]byte, error)) error {
+	payloads, err := change(ctx)
+	for i := 0; err == nil && i < len(payloads); i++ {
+		err = acct.Put(ctx, event, time.Now(), payloads[i])
+	}
+	return err
 }
 
 func (acct *fakeAccount) DeleteOptOut(_ context.Context, jids address.Chat) error {

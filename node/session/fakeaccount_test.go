@@ -65,6 +65,8 @@ type fakeAccount struct {
 	questions       map[string]account.Question
 	files           []account.FileRecord
 	chunks          map[string][]byte // history chunk notifications, by priority and ID
+	historyImport   account.HistoryImport
+	onImport        func(first account.Incoming) // called before a batch of history is stored
 	names           map[types.JID]string
 	limits          account.ChatLimits
 	optOuts         []account.OptOut

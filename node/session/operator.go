@@ -313,3 +313,20 @@ func (o *operator) retryWithNewProxy() {
 		o.state.step(lifecycle.Restart{SettingsChanged: true})
 	}
 }
+
+// restartPairing replaces the connection of an account that waits to be linked, because WhatsApp gets the device's properties in the
+// handshake. It doesn't interrupt a passkey step, which follows the scan.
+func (o *operator) restartPairing(ctx context.Context) error {
+	unlock, err := o.lock(ctx)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+
+	snapshot, paired := o.state.peekPaired()
+	isWaiting := snapshot.State == account.Initializing || snapshot.State == account.QRRequired
+	if isWaiting && !paired && !snapshot.Stopped && snapshot.Pairing.Method != account.ByPasskey {
+		o.state.step(lifecycle.Restart{SettingsChanged: true})
+	}
+	return nil
+}

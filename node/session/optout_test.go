@@ -196,7 +196,9 @@ func TestOnlyLivePrivateAnswersAreKeywords(t *testing.T) {
 	for _, e := range []*events.Message{inGroup, own, caption, textFromFriend("E", "don't stop")} {
 		fx.handle(s, acct, e)
 	}
-	s.receiver.StoreHistorical(t.Context(), s.conn.Current().Client, textFromFriend("F", "stop"), time.Now())
+	imported := s.receiver.NewImport(s.conn.Current().Client, true)
+	_, err := imported.Add(t.Context(), textFromFriend("F", "stop"), time.Now())
+	fx.must(errors.Join(err, imported.Flush(t.Context())))
 	fx.wantOptOuts(acct, 0, 0, 0)
 	tap.Message = &waE2E.Message{ListResponseMessage: &waE2E.ListResponseMessage{Title: new("Stop")}}
 	fx.handle(s, acct, tap)

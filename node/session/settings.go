@@ -1,6 +1,7 @@
 package session
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 
@@ -12,8 +13,8 @@ import (
 )
 
 // ReadSettings reloads the account's settings after a change. Presence settings apply immediately, the proxy applies
-// from the next connection, and the device name from the next pairing. An account whose previous proxy failed
-// reconnects immediately.
+// from the next connection, and the device's properties from the next QR code, which replaces one that is showing. An account whose
+// previous proxy failed reconnects immediately.
 func (s *Session) ReadSettings(ctx context.Context) error {
 	before := s.stores.Settings.Settings()
 	settings, err := s.stores.Settings.ReadSettings(ctx)
@@ -22,6 +23,11 @@ func (s *Session) ReadSettings(ctx context.Context) error {
 	}
 	s.presence.ApplySettings()
 	s.operator.retryWithNewProxy()
+	if !bytes.Equal(deviceProps(before), deviceProps(settings)) {
+		if err := s.operator.restartPairing(ctx); err != nil {
+			return err
+		}
+	}
 	if before.MarkRead && !settings.MarkRead { // automatic receipts store no mark, which would take a second commit for each message
 		return s.stores.Chats.MarkAllRead(ctx)
 	}

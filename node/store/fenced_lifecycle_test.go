@@ -84,7 +84,7 @@ var otherMethods = map[string][]string{
 	"Chats":        {"Subject", "UnreadMessages", "SentChats", "RememberSent"},
 	"Files":        {"File", "ResolveMediaID"},
 	"Questions":    {"Question", "Restore", "Evict", "Clear"},
-	"History":      {"HasChunks", "NextChunk", "HasAddressBook"},
+	"History":      {"HasChunks", "NextChunk", "HasAddressBook", "Progress"},
 	"Timers":       {"Timer"},
 	"Collections":  {"MayHaveCollections", "Collection", "CollectionMAC", "CollectionValues", "AppStateKeyIDs"},
 	"Outbox":       {"Status", "DueItems", "DueReplies", "Overdue", "Unreported", "File"},
@@ -95,12 +95,13 @@ var otherMethods = map[string][]string{
 	"Container": {"Device", "LastSnapshot", "LastStatus", "NeverLoggedIn", "SharedUntil", "SetLoggingOut", "EvictPerson", "Inbox",
 		"Collections", "History"},
 
-	// Snapshots, updates of sends and receipts are written in the background: see the test above. Append, AppendOnce, Insert,
+	// Snapshots, updates of sends and receipts are written in the background: see the test above. Append, AppendOnce, AppendAll, Insert,
 	// InsertSent and Reserve are steps of the listed writes. Restore and Listen may move legacy messages, in a fenced transaction.
 	"Reporter": {"SaveSnapshot", "FlushSnapshots"},
 	"Sends":    {"MarkAcked", "MarkResponseDelivered", "Reserve", "Open", "Restore"},
 	"Log": {
 		"RecordReceipt", "WaitForReceipts", "Append", "AppendOnce", "Insert", "InsertSent", "Restore", "Listen", "Events", "Announce",
+		"AppendAll",
 	},
 }
 

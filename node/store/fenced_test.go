@@ -160,6 +160,12 @@ func accountWrites(a *store.Account, device *wastore.Device) map[string]func(ctx
 		"PutChunk": func(ctx context.Context) error {
 			return a.History.PutChunk(ctx, account.HistoryChunk{ID: "LATE", Priority: 1, Announcement: []byte("p")})
 		},
+		"PutProgress": func(ctx context.Context) error {
+			return a.History.PutProgress(ctx, account.HistoryImport{State: account.HistoryDone})
+		},
+		"PutImported": func(ctx context.Context) error {
+			return a.Inbox.PutImported(ctx, []account.Incoming{{MessageID: "OLD", Payload: []byte("p")}})
+		},
 		"MarkChunkDone": func(ctx context.Context) error {
 			key, _, err := a.History.NextChunk(ctx, nil)
 			return errors.Join(err, a.History.MarkChunkDone(ctx, key))

@@ -238,15 +238,14 @@ func (im *Importer) Close() {
 // importAll imports the stored chunks one by one. It returns false if some must be retried.
 func (im *Importer) importAll(connCtx context.Context, client *whatsmeow.Client) bool {
 	complete := true
-	for last := []byte(nil); ; {
-		key, announcement, err := im.store.NextChunk(connCtx, last)
+	for failed := []byte(nil); ; { // each round starts over, so that an answer overtakes the rest of a long import
+		key, announcement, err := im.store.NextChunk(connCtx, failed)
 		if err != nil {
 			return false // the store has logged it
 		}
 		if key == nil {
 			return complete
 		}
-		last = key
 
 		var chunk waE2E.HistorySyncNotification
 		if err = proto.Unmarshal(announcement, &chunk); err == nil {
@@ -262,6 +261,7 @@ func (im *Importer) importAll(connCtx context.Context, client *whatsmeow.Client)
 				return false
 			}
 			complete = false
+			failed = key
 		}
 	}
 }

@@ -10,16 +10,16 @@ import (
 	"session-manager/node/payload"
 )
 
-// beginChunk returns the progress before a chunk with messages. It first stores that such a chunk has arrived, because its download may fail.
+// beginChunk returns the progress before a chunk with messages. It first stores the chunk's arrival, because the download may fail.
 func (im *Importer) beginChunk(ctx context.Context, chunk *waE2E.HistorySyncNotification) (account.HistoryImport, error) {
 	p, err := im.store.Progress(ctx)
-	isFirstFull := p.MayBeComplete && chunk.GetSyncType() == waE2E.HistorySyncType_FULL
+	isFirstFull := !p.HasFullChunk && chunk.GetSyncType() == waE2E.HistorySyncType_FULL
 	if err != nil || p.State != "" && !isFirstFull {
 		return p, err
 	}
 
 	p.State = account.HistoryImporting
-	p.MayBeComplete = false
+	p.HasFullChunk = isFirstFull
 	p.UpdatedAt = time.Now()
 	return p, im.storeProgress(ctx, p, nil)
 }
@@ -37,7 +37,7 @@ func afterChunk(p account.HistoryImport, chunk *waE2E.HistorySyncNotification, i
 		p.State = account.HistoryDone
 	default:
 		p.State = account.HistoryImporting
-		p.MayBeComplete = p.MayBeComplete || endsRecent
+		p.HasAllRecent = p.HasAllRecent || endsRecent
 	}
 	p.UpdatedAt = now
 	return p

@@ -6,7 +6,8 @@ CREATE TABLE history_imports (
 	state           TEXT    NOT NULL,
 	imported        BIGINT  NOT NULL,
 	skipped         BIGINT  NOT NULL,
-	may_be_complete BOOLEAN NOT NULL,
+	has_all_recent  BOOLEAN NOT NULL,
+	has_full_chunk  BOOLEAN NOT NULL,
 	has_lost_chunk  BOOLEAN NOT NULL,
 	updated_at      BIGINT  NOT NULL
 );

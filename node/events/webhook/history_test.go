@@ -1,0 +1,28 @@
+package webhook
+
+import (
+	"testing"
+
+	"session-manager/node/account"
+)
+
+func TestWhichWebhooksGetImportedMessages(t *testing.T) {
+	payloads := [3]string{`{"text":"live"}`, `{"history":true}`, `{"history":true,"full_history":true}`}
+	for name, c := range map[string]struct {
+		webhook account.Webhook
+		gets    [3]bool
+	}{
+		"default": {account.Webhook{}, [3]bool{true, true, false}},
+		"true":    {account.Webhook{History: new(true)}, [3]bool{true, true, true}},
+		"false":   {account.Webhook{History: new(false)}, [3]bool{true, false, false}},
+		"bot":     {account.Webhook{Burst: account.Burst{QuietSeconds: 3, MaxSeconds: 20}}, [3]bool{true, false, false}},
+		"bridge":  {account.Webhook{Format: account.FormatChatwoot}, [3]bool{true, false, false}},
+	} {
+		h := hook{Webhook: c.webhook}
+		for i, payload := range payloads {
+			if gets := !h.ignores(&account.Event{Name: account.EventMessage, Payload: []byte(payload)}); gets != c.gets[i] {
+				t.Errorf("%s, %s: got %v, want %v", name, payload, gets, c.gets[i])
+			}
+		}
+	}
+}
