@@ -63,6 +63,7 @@ var n8nLabels = map[string]string{
 	account.EventOutboxFailed:     "Scheduled Message Failed",
 	account.EventStatus:           "Account Status Changed",
 	account.EventRestriction:      "Account Restricted",
+	account.EventSessionHistory:   "History Import Progressed",
 	account.EventProfileUpdate:    "Profile Updated",
 	account.EventParticipants:     "Group Members Changed",
 	account.EventGroupUpdate:      "Group Updated",

@@ -60,6 +60,7 @@ func newFixture() *fixture {
 func (w *fixture) stores() Stores {
 	s := &w.fakeStore
 	return Stores{
+		Archive:  fakeArchive{},
 		Settings: s, Contacts: s, LIDs: s, Keys: s, Audit: s, Erasures: s, Outbox: &w.outbox, OptOuts: &w.outbox, Addresses: &w.outbox,
 		Overviews: fakeOverviews{}, Search: echoSearcher{}, Batches: &w.outbox,
 	}
@@ -265,4 +266,10 @@ func fetchAsync(t *testing.T, method, url, body string, headers ...string) <-cha
 		done <- fetch(t, method, url, body, headers...)
 	}()
 	return done
+}
+
+type fakeArchive struct{}
+
+func (fakeArchive) StoredSince(context.Context, ownership.Cliente, []string) (time.Time, error) {
+	return time.Time{}, nil
 }

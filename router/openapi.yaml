@@ -4731,7 +4731,7 @@ paths:
             type: string
             default: "*"
             # generated: event names
-            pattern: "^(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*])(,(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*]))*$"
+            pattern: "^(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|session[.]history|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*])(,(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|session[.]history|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*]))*$"
             # end: event names
       responses:
         "200":
@@ -6389,6 +6389,8 @@ components:
             queue: {$ref: "#/components/schemas/AccountQueue"}
             webhooks: {$ref: "#/components/schemas/AccountWebhookHealth"}
             storage: {$ref: "#/components/schemas/AccountStorage"}
+            history: {$ref: "#/components/schemas/SessionHistoryPayload"}
+            retention_seconds: {type: integer, description: "How long messages are kept after they are stored. 0 means forever."}
     AccountError:
       type: object
       description: The most recent reason why the account couldn't connect or was unlinked.
@@ -6460,8 +6462,8 @@ components:
           maximum: 3600000
         history:
           type: string
-          description: "`recent` imports up to 2,000 messages from the phone as events the next time the account is linked."
-          enum: [none, recent]
+          description: "Which of the phone's messages the next link imports: `none`, the `recent` ones, or the `full` history."
+          enum: [none, recent, full]
         link_previews: {type: boolean, description: "Whether Cloud API texts with `preview_url` get a link preview."}
         label: {type: [string, "null"], description: "Your own name for the account, of up to 100 characters."}
         outbox_pace_ms:
@@ -6489,7 +6491,9 @@ components:
           description: A private message that is just one of these words removes its sender from the opt-out list.
           maxItems: 50
           items: {type: string}
-        warning: {type: string, description: "Names a keyword that looks like a list, but is one phrase. Only an update returns it."}
+        warning:
+          type: string
+          description: Names a keyword that looks like a list, or says that a full import won't be kept. Only an update returns it.
         opt_out_reply:
           type: string
           description: A text to send once to a person who opts out with a keyword. If it is empty, nothing is sent.
@@ -6888,6 +6892,7 @@ components:
         offline: {type: boolean, description: Whether the message arrived late because the account was offline.}
         history: {type: boolean, description: "`true` if the message was imported from the phone's chat history, at linking or on request."}
         bot_paused_until: {type: string, format: date-time, description: "The end of the pause, if this arrived while the bot was paused."}
+        full_history: {type: boolean, description: "`true` if the message was imported at linking, with the setting `history` at `full`."}
         history_ack: {type: integer, description: "The `ack` of the account's message when it was imported, if it had been delivered."}
         broadcast: {type: boolean, description: "`true` if the phone sent it to a broadcast list. Each recipient's copy has the same `id`."}
         source:
@@ -7497,6 +7502,11 @@ components:
         chatwoot: {$ref: "#/components/schemas/ChatwootSettings"}
         burst: {$ref: "#/components/schemas/WebhookBurst"}
         unless_bot_paused: {type: [boolean, "null"], description: Whether to skip what people write in chats where the bot is paused.}
+        history:
+          type: [boolean, "null"]
+          description: >-
+            `false` skips imported messages. `true` delivers all of them, and needs the format `event` without `burst`. The default, `null`,
+            skips those of a full import.
         enabled: {type: [boolean, "null"]}
         paused: {type: [boolean, "null"]}
         from:
@@ -7634,7 +7644,7 @@ components:
             - `MEDIA_FETCH_FAILED` (424): The file couldn't be downloaded from its URL; `retryable` is false if the cause is permanent
             - `UPLOAD_FAILED` (503): Uploading the file to WhatsApp failed; nothing was sent
             - `MEDIA_BUSY` (503): The node is transferring or converting too many files (`--media-space`), or its disk is full
-            - `MEDIA_UNKNOWN` (404): The message is unknown, is over 35 days old, or has no file or thumbnail
+            - `MEDIA_UNKNOWN` (404): The message is unknown, is no longer stored, or has no file or thumbnail
             - `MEDIA_GONE` (410): WhatsApp deleted the file (after at most 30 days), and the phone no longer has it or was unlinked
             - `PHONE_AWAY` (503): The request needs the account's phone, for example to upload a deleted file again, and the phone can't be reached
             - `HISTORY_PENDING` (429): The account's previous request for older messages is still unanswered
@@ -7707,7 +7717,7 @@ components:
       type: string
       description: An event name, or `*` for the default set. Later releases add names.
       # generated: event name
-      pattern: "^(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*])$"
+      pattern: "^(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|session[.]history|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*])$"
       # end: event name
     FileData:
       type: object
@@ -8982,8 +8992,8 @@ components:
           maximum: 3600000
         history:
           type: [string, "null"]
-          description: "`recent` imports up to 2,000 messages from the phone as events the next time the account is linked."
-          enum: [none, recent, null]
+          description: "Which of the phone's messages the next link imports: `none`, the `recent` ones, or the `full` history."
+          enum: [none, recent, full, null]
         link_previews: {type: [boolean, "null"], description: "Whether Cloud API texts with `preview_url` get a link preview."}
         label:
           type: [string, "null"]
@@ -9062,6 +9072,11 @@ components:
         chatwoot: {$ref: "#/components/schemas/ChatwootSettings"}
         burst: {$ref: "#/components/schemas/WebhookBurst"}
         unless_bot_paused: {type: [boolean, "null"], description: Whether to skip what people write in chats where the bot is paused.}
+        history:
+          type: [boolean, "null"]
+          description: >-
+            `false` skips imported messages. `true` delivers all of them, and needs the format `event` without `burst`. The default, `null`,
+            skips those of a full import.
         enabled: {type: [boolean, "null"]}
         paused: {type: [boolean, "null"]}
     UserIDInFrom:
@@ -9114,6 +9129,11 @@ components:
         chatwoot: {$ref: "#/components/schemas/ChatwootInbox"}
         burst: {$ref: "#/components/schemas/WebhookBurst"}
         unless_bot_paused: {type: [boolean, "null"], description: Whether to skip what people write in chats where the bot is paused.}
+        history:
+          type: [boolean, "null"]
+          description: >-
+            `false` skips imported messages. `true` delivers all of them, and needs the format `event` without `burst`. The default, `null`,
+            skips those of a full import.
         enabled: {type: boolean}
         paused: {type: boolean}
         reason: {type: [string, "null"], description: "Why the webhook was disabled automatically, or why a Chatwoot bridge can't send."}
@@ -9188,6 +9208,7 @@ components:
         - {$ref: "#/components/schemas/SessionQrEvent"}
         - {$ref: "#/components/schemas/SessionPasskeyEvent"}
         - {$ref: "#/components/schemas/SessionRestrictionEvent"}
+        - {$ref: "#/components/schemas/SessionHistoryEvent"}
         - {$ref: "#/components/schemas/ProfileUpdateEvent"}
         - {$ref: "#/components/schemas/GroupJoinedEvent"}
         - {$ref: "#/components/schemas/GroupLeftEvent"}
@@ -9231,6 +9252,7 @@ components:
           session.qr: "#/components/schemas/SessionQrEvent"
           session.passkey: "#/components/schemas/SessionPasskeyEvent"
           session.restriction: "#/components/schemas/SessionRestrictionEvent"
+          session.history: "#/components/schemas/SessionHistoryEvent"
           profile.update: "#/components/schemas/ProfileUpdateEvent"
           group.joined: "#/components/schemas/GroupJoinedEvent"
           group.left: "#/components/schemas/GroupLeftEvent"
@@ -9764,6 +9786,29 @@ components:
             code: 402
             reason: "402: WhatsApp has temporarily banned this account"
             until: null
+    SessionHistoryEvent:
+      description: The import of the phone's full history began, stored a chunk or ended. It occurs only if the setting `history` is `full`.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: session.history}
+            payload: {$ref: "#/components/schemas/SessionHistoryPayload"}
+      examples:
+        - id: "evt_01mas2qs9japq886a4gw2djdrg"
+          event: "session.history"
+          timestamp: "2026-12-26T11:45:50.898Z"
+          cliente_id: 51
+          sequence: 5008
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            state: "importing"
+            imported: 5000
+            skipped: 0
+            updated_at: "2026-12-26T11:45:50.897Z"
     GroupJoinedEvent:
       description: The account created a group, joined one or was added to one.
       allOf:
@@ -10399,6 +10444,7 @@ components:
                   - session.qr
                   - session.passkey
                   - session.restriction
+                  - session.history
                   - profile.update
                   - group.joined
                   - group.left
@@ -10442,6 +10488,7 @@ components:
         offline: {type: boolean, description: Whether the message arrived late because the account was offline.}
         history: {type: boolean, description: "`true` if the message was imported from the phone's chat history, at linking or on request."}
         bot_paused_until: {type: string, format: date-time, description: "The end of the pause, if this arrived while the bot was paused."}
+        full_history: {type: boolean, description: "`true` if the message was imported at linking, with the setting `history` at `full`."}
         history_ack: {type: integer, description: "The `ack` of the account's message when it was imported, if it had been delivered."}
         broadcast: {type: boolean, description: "`true` if the phone sent it to a broadcast list. Each recipient's copy has the same `id`."}
         source:
@@ -10664,6 +10711,15 @@ components:
         code: {type: [integer, "null"], description: "WhatsApp's code for a ban or lock, such as 402 for a temporary ban."}
         reason: {type: [string, "null"], description: "The reason in words, or WhatsApp's name for the limit."}
         until: {type: [string, "null"], format: date-time, description: "When the restriction ends, if WhatsApp says so."}
+    SessionHistoryPayload:
+      description: The progress of the import that follows the account's last link.
+      type: object
+      required: [state, imported, skipped, updated_at]
+      properties:
+        state: {type: string, description: "`none`, `importing`, `done` or `stalled` (the phone stopped midway, or a chunk was lost)."}
+        imported: {type: integer, description: "The number of imported messages, including those that were already stored."}
+        skipped: {type: integer, description: The number of messages that were left out because of a limit.}
+        updated_at: {type: [string, "null"], format: date-time, description: "When the import last made progress, if it has begun."}
     GroupEventHeader:
       description: The fields of every group event.
       type: object

@@ -26,6 +26,7 @@ import (
 	"runtime/debug"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/common/expfmt"
@@ -108,6 +109,9 @@ type Stores struct {
 	Audit    admin.AuditStore
 	Erasures api.Erasures
 	Search   api.Searcher
+
+	Archive   Archive
+	Retention time.Duration // how long events are kept; 0 means forever
 
 	Outbox    outbox.Store
 	OptOuts   api.OptOutStore

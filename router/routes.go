@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
@@ -50,6 +51,7 @@ func (r *Router) newHandlers() {
 		Exists: cfg.Operator.Known, IsOwned: r.isOwned, Person: cfg.Person, Chat: cfg.Chat, Forward: r.route, WakeOutbox: r.wakeOutbox,
 		Converters:     cfg.Converters,
 		BotPauses:      func() api.BotPauseStore { return cfg.Stores().BotPauses },
+		Retention:      func() time.Duration { return cfg.Stores().Retention },
 		HasKeys:        cfg.Keys.NamesAccount,
 		ActionByNumber: func(n uint8) *call.Action { return r.table.ByNumber(n) },
 		Settings:       func() api.SettingsStore { return cfg.Stores().Settings },

@@ -47,7 +47,8 @@ var serveDocs = map[string]valueDoc{
 	"--max-sessions":        {"N", "Maximum accounts on this node. With 0, only the open file limit applies.", ""},
 	"--max-unpaired":        {"N", "Maximum unlinked accounts on this node. 0 means no limit.", ""},
 
-	"--events-retention":      {"DURATION", "How long to store events, including message texts: at least 1h, or 0 for forever.", ""},
+	"--events-retention": {"DURATION", "How long to store events, including message texts: at least 1h, or 0 for forever.",
+		"168h, or the last value if longer"},
 	"--account-storage":       {"SIZE", "Maximum stored events, messages and outbox items per account: at least 1MB, or 0 for no limit.", ""},
 	"--webhook-max-age":       {"DURATION", "How long to retry an undelivered event while its endpoint is down.", ""},
 	"--webhook-allow-private": {"", "Allow webhooks to private addresses.", "loopback only, and only if all callers are local"},

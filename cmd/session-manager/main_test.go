@@ -93,7 +93,7 @@ func TestDefaults(t *testing.T) {
 	o := parseOptions(t)
 	if o.Listen != "127.0.0.1:3001" || o.Name != "host" || o.PeerListen != "127.0.0.1:0" || o.Etcd.Prefix != "/session-manager/" ||
 		o.WhatsAppEndpoint != "" || o.Data == "" || o.StoreConnections != 16 || o.StartRate != 100 || o.ProfileListen != "" ||
-		o.Retention.Hours() != 7*24 || o.EventsRetention.Hours() != 7*24 ||
+		o.Retention.Hours() != 7*24 || o.EventsRetention != nil ||
 		o.IdleTimeout.Seconds() <= 600 { // some load balancers keep idle connections for 600 s
 		t.Errorf("%+v", o)
 	}

@@ -69,12 +69,12 @@ type serveCmd struct {
 	MaxSessions      int           `group:"whatsapp" default:"0"`
 	MaxUnpaired      int           `group:"whatsapp" default:"200"`
 
-	Events       time.Duration `group:"events" name:"events-retention" default:"168h"`
-	Storage      byteSize      `group:"events" name:"account-storage" default:"0"`
-	Webhook      webhookFlags  `group:"events" embed:"" prefix:"webhook-"`
-	Media        mediaFlags    `group:"events" embed:"" prefix:"media-"`
-	FilesPrivate bool          `group:"events" name:"files-allow-private"`
-	FFmpeg       string        `group:"events" name:"ffmpeg"`
+	Events       *time.Duration `group:"events" name:"events-retention"`
+	Storage      byteSize       `group:"events" name:"account-storage" default:"0"`
+	Webhook      webhookFlags   `group:"events" embed:"" prefix:"webhook-"`
+	Media        mediaFlags     `group:"events" embed:"" prefix:"media-"`
+	FilesPrivate bool           `group:"events" name:"files-allow-private"`
+	FFmpeg       string         `group:"events" name:"ffmpeg"`
 
 	PeerAdvertise     string        `group:"nodes"`
 	GossipAdvertise   string        `group:"nodes"`
@@ -316,7 +316,7 @@ func (c *serveCmd) checkTiming(o *app.Options) error {
 	if c.Retention < 0 || c.Retention > 0 && c.Retention < reconcile.MinRetention {
 		return fmt.Errorf("--idempotency-retention: must be 0 or at least %v, got %v", reconcile.MinRetention, c.Retention)
 	}
-	if c.Events < 0 || c.Events > 0 && c.Events < reconcile.MinRetention {
+	if c.Events != nil && *c.Events != 0 && *c.Events < reconcile.MinRetention {
 		return fmt.Errorf("--events-retention: must be 0 or at least %v, got %v", reconcile.MinRetention, c.Events)
 	}
 	if c.Rebalance < 0 {

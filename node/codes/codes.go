@@ -149,7 +149,7 @@ var (
 	MediaBusy    = add("MEDIA_BUSY", 503, "This node is transferring too many files, or its disk is full; retry",
 		"The node is transferring or converting too many files (`--media-space`), or its disk is full")
 	MediaUnknown = add("MEDIA_UNKNOWN", 404, "File not found; the message has no file, or is too old",
-		"The message is unknown, is over 35 days old, or has no file or thumbnail")
+		"The message is unknown, is no longer stored, or has no file or thumbnail")
 	MediaGone = add("MEDIA_GONE", 410, "The file is no longer available from WhatsApp or the account's phone",
 		"WhatsApp deleted the file (after at most 30 days), and the phone no longer has it or was unlinked")
 	PhoneOffline = add("PHONE_AWAY", 503,

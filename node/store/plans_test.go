@@ -75,14 +75,13 @@ var frequentStatements = map[string]struct{ statement, args string }{
 	"redrive":      {storetest.SQL("webhooks.redriveSQL"), "'wh_1', 0, 5, 10"},
 	"told pairs":   {storetest.SQL("contacts.disclosedPairsSQL"), "7, '9000001', 50"},
 	"met pairs":    {storetest.SQL("contacts.legacyPairsSQL"), "7, '7', '5490001@s.whatsapp.net', 50"},
-	"pair":         {storetest.SQL("contacts.pairSQL"), "7, '7', '9000001', '{5490001}'"},
 	"events of":    {storetest.SQL("purge.eventsOfSQL"), "7, 1, 500, '%549%', '%900%', 50, true"},
 	"drop letters": {storetest.SQL("purge.deleteDeadLettersSQL"), "7, '{1,2}'"},
 	"place_cursor": {storetest.SQL("webhooks.placeCursorsSQL"), "'wh_2', 0, 0"},
 	"since":        {storetest.SQL("webhooks.cursorsSinceSQL"), "0, 400000"},
 	"gone webhook": {storetest.SQL("purge.deletedWebhookSQL"), ""},
 	"erase gone":   {storetest.SQL("purge.eraseDeadLettersSQL"), "'wh_1', 100"},
-	"marked":       {storetest.SQL("webhooks.markedSQL"), "'{7,8}'"},
+	"pending":      {storetest.SQL("webhooks.withPendingSQL"), "'{7,8}'"},
 	"has written":  {storetest.SQL("newchats.hasWrittenSQL"), "7, '9000001@lid', '9000001@lie'"},
 	"new chat":     {storetest.SQL("newchats.matchesSQL"), "7, '{1,2}', '{3}'"},
 	"new chats":    {storetest.SQL("newchats.startsSQL"), "7, 1"},
@@ -96,10 +95,11 @@ var frequentStatements = map[string]struct{ statement, args string }{
 	"unindexed":    {storetest.SQL("chatindex.unindexedEventsSQL"), "7, 1, 256"},
 	"search":       {storetest.SQL("searchindex.sourcesSQL"), "7, '{1,2}', 3"},
 	"edited":       {storetest.SQL("searchindex.targetsSQL"), "7, '{ID}'"},
+	"stored since": {storetest.SQL("eventlog.oldestMessageSQL"), "7, 1"},
 	"blocks":       {storetest.SQL("searchindex.occupiedBlocksSQL"), "7, 512"},
 	"backfill":     {storetest.SQL("chatindex.backfillMessagesSQL"), "7, '{1}', '{c}', '{ID}', '{0}', '{false}', '{1}'"},
 	"own changes":  {storetest.SQL("chatindex.ownChangesSQL"), "7, 1, 256"},
-	"next marked":  {storetest.SQL("webhooks.nextMarkedSQL"), "'wh_1', 7, 5, 100"},
+	"next pending": {storetest.SQL("webhooks.pendingSQL"), "'wh_1', 7, 5, 100"},
 }
 
 // TestNewDatabasesReadNoWholeLog checks the plans that Postgres makes without statistics. It keeps them until it has

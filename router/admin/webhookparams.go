@@ -37,10 +37,12 @@ type webhookParams struct {
 	VerifyToken  *string `json:"verify_token"`
 	Secret       *string `json:"secret"`
 
-	History         *bool           `json:"history"`
 	UnlessBotPaused *bool           `json:"unless_bot_paused"`
 	RawBurst        json.RawMessage `json:"burst"` // null removes it, so it differs from an absent field
 	burst           *account.Burst  // RawBurst, decoded
+
+	RawHistory json.RawMessage `json:"history"` // null restores the default
+	history    *bool           // RawHistory, decoded
 
 	RawChatwoot json.RawMessage `json:"chatwoot"`
 	chatwoot    *chatwootParams // RawChatwoot, decoded
@@ -115,8 +117,8 @@ func (p *webhookParams) apply(w *account.Webhook) {
 	if p.burst != nil {
 		w.Burst = *p.burst
 	}
-	if p.History != nil {
-		w.History = p.History
+	if p.RawHistory != nil {
+		w.History = p.history
 	}
 	if p.UnlessBotPaused != nil {
 		w.UnlessBotPaused = *p.UnlessBotPaused
@@ -145,6 +147,10 @@ func (q *WebhookRequest) params() (*webhookParams, error) {
 	}
 	if p.Cliente != nil && *p.Cliente != q.Cliente {
 		return nil, rest.InvalidError(fmt.Sprintf("cliente_id is %s, which does not match X-Cliente-Id", p.Cliente))
+	}
+
+	if p.RawHistory != nil && !jsonbody.Unmarshal(p.RawHistory, &p.history) {
+		return nil, rest.InvalidError("history must be true, false or null")
 	}
 
 	var err error

@@ -13,10 +13,9 @@ import (
 )
 
 var settingDescriptions = map[string]string{
-	"label":       "Your name for the account, up to 100 characters. It is returned with the account and in lists.",
-	"device_name": "The name in the phone's list of linked devices, up to 50 characters. Applies from the next link.",
-	"history": "`recent` imports up to 2,000 messages at the next link, as events with `history` and `offline` set. " +
-		"Webhooks in the `hub` and `cloud` formats don't receive them.",
+	"label":             "Your name for the account, up to 100 characters. It is returned with the account and in lists.",
+	"device_name":       "The name in the phone's list of linked devices, up to 50 characters. Applies from the next link, with a new QR code.",
+	"history":           "`recent` or `full` [imports the phone's messages](history.md) at the next link.",
 	"link_previews":     "Adds a link preview to Cloud API texts that have `preview_url`. `POST /send` uses its own `link_preview` field.",
 	"mark_read":         "Marks incoming messages as read.",
 	"proxy":             "The [proxy](#proxies) for connections to WhatsApp, from the next login. `null` uses the node's `--proxy`.",

@@ -47,6 +47,7 @@ type Handler struct {
 	Erasures func() Erasures
 
 	BotPauses func() BotPauseStore
+	Retention func() time.Duration // how long events are kept; 0 means forever
 
 	// Exists reports whether an account exists, and IsOwned whether it has an owner.
 	Exists  func(ctx context.Context, c ownership.Cliente) (bool, error)

@@ -186,8 +186,9 @@ type Account struct {
 	Epoch string // ownership epoch, if there is an owner
 
 	// The fields below are set only by Sessions.Get.
-	Storage account.Storage
-	History account.HistoryImport
+	Storage   account.Storage
+	History   account.HistoryImport
+	Retention time.Duration // how long events are kept; 0 means forever
 }
 
 // List builds the response of GET /sessions. next is the cursor of the next page, or "" at the end.
@@ -210,6 +211,8 @@ type accountDetailBody struct {
 	Webhooks webhookStatsBody       `json:"webhooks"`
 	Storage  storageBody            `json:"storage"`
 	History  *payload.HistoryImport `json:"history"`
+
+	RetentionSeconds int64 `json:"retention_seconds"`
 }
 
 type pairingBody struct {
@@ -241,7 +244,7 @@ func Detail(a *Account, q account.Queues) call.Response {
 	}
 	return call.JSON(http.StatusOK, accountDetailBody{
 		accountOf(a), p, queueBody{q.Events, q.Sends}, webhookStatsBody{q.DisabledWebhooks, q.DeadLetters}, storageOf(a.Storage),
-		payload.NewHistoryImport(a.History.At(time.Now())),
+		payload.NewHistoryImport(a.History.At(time.Now())), int64(a.Retention.Seconds()),
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"reflect"
+	"strings"
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
@@ -43,9 +44,17 @@ func (h *Handler) ReadSettings(ctx context.Context, req *call.Request, s account
 // Settings builds the response with an account's settings. The proxy password is masked.
 func Settings(set account.Settings) call.Response { return settingsWithWarning(set, "") }
 
-// changedSettings is like Settings, and warns of a keyword that is probably a mistake.
-func changedSettings(set account.Settings) call.Response {
-	return settingsWithWarning(set, cmp.Or(set.Rules.OptOutKeywords.Warning(), set.Rules.OptInKeywords.Warning()))
+// changedSettings is like Settings, and warns of a keyword that is probably a mistake, and of a full import that won't be kept.
+func (h *Handler) changedSettings(set account.Settings) call.Response {
+	var warnings []string
+	if warning := cmp.Or(set.Rules.OptOutKeywords.Warning(), set.Rules.OptInKeywords.Warning()); warning != "" {
+		warnings = append(warnings, warning)
+	}
+	if set.History == account.HistoryFull && h.Retention() > 0 {
+		warnings = append(warnings, fmt.Sprintf("imported messages are deleted %.0fh after the import, and the phone sends them only once. "+
+			"To keep them, start the nodes with --events-retention 0", h.Retention().Hours()))
+	}
+	return settingsWithWarning(set, strings.Join(warnings, "; "))
 }
 
 func settingsWithWarning(set account.Settings, warning string) call.Response {
@@ -149,7 +158,7 @@ func (h *Handler) ChangeSettings(ctx context.Context, req *call.Request) call.Re
 		return rest.RejectError(h.Log, req, err)
 	}
 
-	resp := h.UpdateSettings(ctx, req, change, changedSettings)
+	resp := h.UpdateSettings(ctx, req, change, h.changedSettings)
 	// Waiting items are scheduled by the old rules. The request counts rather than the difference that it made, so that a caller can
 	// repeat it after a failure.
 	if resp.Status == http.StatusOK && affectsOutbox(req.Body) {

@@ -26,7 +26,7 @@ const (
 	crashMaxAge    = 7 * 24 * time.Hour // how long crash records are kept; they don't matter after the quarantine
 	unpairedMaxAge = time.Hour          // age at which an account without an owner that was never paired is deleted
 	// maxEvents is how many events the log of one account keeps, some 500 MB. An account with more than one event per second keeps
-	// less than Retention.Events.
+	// less than Retention.Events. There is no such limit if events are kept forever.
 	maxEvents       = 1_000_000
 	heartbeatMaxAge = 24 * time.Hour // age at which a heartbeat row is deleted; new owners need it only for seconds
 )
@@ -35,8 +35,9 @@ const (
 // for about 30 days, and whatsmeow keeps texts for 7.
 const TextRetention = 7 * 24 * time.Hour
 
-// fileMaxAge is how long the keys of files are kept. WhatsApp keeps the files for about 30 days.
-const fileMaxAge = 35 * 24 * time.Hour
+// minFileRetention is how long the keys of files are kept at least. WhatsApp keeps the files for about 30 days. After that, the phone may
+// still have them, so the keys stay as long as their messages.
+const minFileRetention = 35 * 24 * time.Hour
 
 // MinRetention is the shortest configurable retention of idempotency keys and events. Callers retry for minutes, and the clocks of
 // their nodes may be off by as much.
@@ -91,8 +92,6 @@ func (r *Retention) jobs() []*job {
 		batchedJob("devices", 0, r.Store.PruneDevices),
 		// Dead letters of deleted events can't be redelivered, nor those of deleted webhooks.
 		batchedJob("dead_letters", r.Events, r.Store.PruneDeadLetters),
-		batchedJob("events", 0, trimEvents),
-		batchedJob("files", fileMaxAge, r.Store.PruneFiles),
 		batchedJob("questions", eventlog.QuestionTTL, r.Store.PruneQuestions),
 		batchedJob("bot_pauses", account.BotPauseRetention, r.Store.PruneBotPauses),
 		batchedJob("new_chats", account.NewChatWindow, r.Store.PruneNewChats),
@@ -101,6 +100,7 @@ func (r *Retention) jobs() []*job {
 		r.sweepJob(),
 	}
 	if r.Events > 0 {
+		jobs = append(jobs, batchedJob("events", 0, trimEvents), batchedJob("files", max(r.Events, minFileRetention), r.Store.PruneFiles))
 		jobs = append(jobs, batchedJob("events", r.Events, r.Store.PruneEvents), batchedJob("outbox_items", r.Events, r.Store.PruneOutbox))
 		// Without its record, an agent's message would be taken for one whose first callback was lost.
 		jobs = append(jobs, batchedJob("chatwoot_messages", max(r.Events, 2*account.ChatwootLateness), r.Store.PruneChatwootMessages))

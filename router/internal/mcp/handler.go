@@ -36,6 +36,8 @@ type Config struct {
 	ChooseType func(ctx context.Context, req *call.Request) (inspect.Type, error)
 	// LastSequence returns the position at which an account's event log ends.
 	LastSequence func(ctx context.Context, c ownership.Cliente) (int64, error)
+	// StoredSince returns the time before which an account has no messages in the chats with these JIDs, or in any chat if there are none.
+	StoredSince func(ctx context.Context, c ownership.Cliente, chats []string) (time.Time, error)
 	// OnPanic returns the response for a tool that panicked.
 	OnPanic  func(req *call.Request, p any) call.Response
 	Stopping context.Context // canceled when the node shuts down, which ends all waits

@@ -5,7 +5,9 @@ import (
 	"context"
 	"slices"
 	"strconv"
+	"time"
 
+	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 )
@@ -22,7 +24,8 @@ type messageList struct {
 	Now      string    `json:"now,omitempty"`
 	Messages []message `json:"messages"`
 	pageEnd
-	WaitCursor string `json:"wait_cursor,omitempty"`
+	WaitCursor  string `json:"wait_cursor,omitempty"`
+	StoredSince string `json:"stored_since,omitempty"`
 }
 
 type storedPage struct {
@@ -96,7 +99,7 @@ func (c *toolCall) accountsAmong(ids []ownership.Cliente) (found []storedAccount
 	return found, next, nil
 }
 
-func (c *toolCall) listChats(context.Context) (any, error) {
+func (c *toolCall) listChats(ctx context.Context) (any, error) {
 	var page struct {
 		Chats []struct {
 			Chat, Name string
@@ -107,6 +110,10 @@ func (c *toolCall) listChats(context.Context) (any, error) {
 		pageEnd
 	}
 	err := c.getPage("GET /chats", &page, "q", c.args["query"], "unread", c.args["unread"])
+	if err != nil {
+		return nil, err
+	}
+
 	type item struct {
 		Chat   string  `json:"chat"`
 		Name   string  `json:"name,omitempty"`
@@ -119,11 +126,14 @@ func (c *toolCall) listChats(context.Context) (any, error) {
 	for i, chat := range page.Chats {
 		items[i] = item{chat.Chat, shorten(chat.Name, maxName), chat.Unread, chat.Last.view(maxPreview), chat.Previous}
 	}
+
+	since, err := c.storedSince(ctx)
 	return struct {
 		Notice string `json:"notice"`
 		Chats  []item `json:"chats"`
 		pageEnd
-	}{notice, items, page.pageEnd}, err
+		StoredSince string `json:"stored_since"`
+	}{notice, items, page.pageEnd, since}, err
 }
 
 func (c *toolCall) readChat(ctx context.Context) (any, error) {
@@ -150,7 +160,31 @@ func (c *toolCall) readChat(ctx context.Context) (any, error) {
 	if isLatest {
 		result.WaitCursor = at.String()
 	}
-	return result, nil
+
+	var err error
+	result.StoredSince, err = c.storedSince(ctx)
+	return result, err
+}
+
+// storedSince returns the time before which the call's chat has no stored messages, or else the chats that the key may read. It checks no
+// permission, so a nested request must have read those chats first.
+func (c *toolCall) storedSince(ctx context.Context) (_ string, err error) {
+	var chats []string
+	if chat := c.args["chat"]; chat != "" {
+		if chats, err = c.Chat(chat); err != nil {
+			return "", failureOf(c.req.Reject(codes.InvalidRecipient, err.Error()))
+		}
+	} else if c.req.Grant != nil {
+		for _, jid := range c.req.Grant.Chats {
+			chats = append(chats, address.Chat{jid}.WithForms()...)
+		}
+	}
+
+	since, err := c.StoredSince(ctx, c.account, chats)
+	if err != nil {
+		return "", temporary(codes.StoreUnavailable)
+	}
+	return since.UTC().Format(time.RFC3339), nil
 }
 
 // message returns a message in its current state. chat is optional.
@@ -159,7 +193,7 @@ func (c *toolCall) message(id, chat string) (m storedMessage, err error) {
 	return m, err
 }
 
-func (c *toolCall) searchMessages(context.Context) (any, error) {
+func (c *toolCall) searchMessages(ctx context.Context) (any, error) {
 	var page storedPage
 	a := c.args
 	err := c.getPage("GET /messages", &page, "q", a["query"], "match", "prefix",
@@ -167,7 +201,9 @@ func (c *toolCall) searchMessages(context.Context) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return messageList{Notice: notice, Messages: c.views(page.Messages, maxText), pageEnd: page.pageEnd}, nil
+
+	since, err := c.storedSince(ctx)
+	return messageList{Notice: notice, Messages: c.views(page.Messages, maxText), pageEnd: page.pageEnd, StoredSince: since}, err
 }
 
 func (c *toolCall) findContact(context.Context) (any, error) {

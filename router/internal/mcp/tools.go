@@ -73,7 +73,7 @@ func readTools() []tool {
 	}, {
 		name: "read_chat", title: "Read a chat", run: (*toolCall).readChat,
 		description: `Read the latest messages of a chat, oldest first. The account's own are from "me". This doesn't mark them as read. ` +
-			"Pass next_cursor as cursor to get older messages, or pass wait_cursor to wait_for_message to get newer ones.",
+			"Pass next_cursor as cursor to get older messages, or pass wait_cursor to wait_for_message to get newer ones. " + storedSinceAdvice,
 		params: []param{
 			chatParam, {name: "message_id", about: "Return only this message, in full. Use it for a message that is truncated."},
 			limitParam, cursorParam, accountParam,
@@ -82,7 +82,7 @@ func readTools() []tool {
 		name: "search_messages", title: "Search messages", run: (*toolCall).searchMessages,
 		description: "Find messages by their visible words, newest first. A message must contain every word of the query. A word of four " +
 			"letters or more also matches longer words. Case and accents don't matter. " +
-			"saved_name is from the address book, while senders choose their own name.",
+			"saved_name is from the address book, while senders choose their own name. " + storedSinceAdvice,
 		params: []param{
 			{name: "query", about: "The words to find, without operators or wildcards. Omit it to search only by chat or time."},
 			{name: "chat", about: "Only this chat. " + chatForms},
@@ -156,3 +156,5 @@ func sendTools(a audience) []tool {
 		description: "Mark all messages of a chat as read. Their senders get read receipts.", params: []param{chatParam, accountParam},
 	}}
 }
+
+const storedSinceAdvice = "Messages before stored_since may exist on the phone, but not here."

@@ -3,6 +3,7 @@ package app
 import (
 	"context"
 	"errors"
+	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/cluster/etcd"
@@ -24,6 +25,7 @@ type accountLister struct {
 	view       *etcd.View
 	token      func(revision int64) ownership.Token
 	storeIsOld bool // the store is an outdated copy, so no account can start
+	retention  time.Duration
 }
 
 // Stores returns the parts of the store that routes use, or the zero value while this node is starting.
@@ -37,6 +39,7 @@ func (b *backend) Stores() router.Stores {
 		Links: a.store.Links, Revocations: a.store.Keys, BotPauses: a.store.BotPauses,
 		Outbox: a.store.Outbox, OptOuts: a.store.OptOuts, Addresses: a.store.Contacts, Batches: a.batches,
 		Erasures: erasures{a.store.Eraser, a.webhooks.Registry, a.search}, Search: a.search,
+		Archive: a.store.Events, Retention: a.eventsRetention,
 		Overviews: a, Chatwoot: chatwoot.Stores{Bridge: a.bridge, Records: a.store.Bridges},
 	}
 }
@@ -59,7 +62,7 @@ func (b *backend) Sessions() api.Sessions {
 }
 
 func (a *app) accounts() accountLister {
-	return accountLister{a.store, a.usage, a.view, a.keeper.Token, errors.Is(a.reason.Get(), ownership.ErrOldStore)}
+	return accountLister{a.store, a.usage, a.view, a.keeper.Token, errors.Is(a.reason.Get(), ownership.ErrOldStore), a.eventsRetention}
 }
 
 // List returns up to limit accounts that match want, in ascending order, and the cursor of the next page or 0.
@@ -101,6 +104,7 @@ func (a accountLister) Get(ctx context.Context, c ownership.Cliente) (api.Accoun
 	}
 	info := a.describe(&entry)
 	info.Storage = a.usage.Usage(ctx, c)
+	info.Retention = a.retention
 	info.History, err = device.ReadHistoryImport(ctx, a.store.DB, c)
 	return info, queues, true, err
 }

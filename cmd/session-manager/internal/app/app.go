@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -86,6 +87,8 @@ type app struct {
 	usage          *usage.Tracker
 	overviews      overviewCache
 
+	eventsRetention time.Duration // 0 means forever
+
 	stopFollowing func() // ends followEncryption; set together with store
 
 	rootCtx       context.Context // parent of all sessions and of the etcd watch; canceled last
@@ -101,6 +104,9 @@ func (a *app) assemble(ctx context.Context, public, peerAddress string) error {
 	a.rootCtx, a.cancelRoot = context.WithCancel(context.Background())
 	a.changed, a.overviews = &notify.Change{}, newOverviewCache()
 	if err := a.connect(ctx); err != nil {
+		return err
+	}
+	if err := a.loadRetention(ctx); err != nil {
 		return err
 	}
 	if err := a.join(ctx); err != nil {

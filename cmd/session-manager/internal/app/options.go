@@ -98,8 +98,8 @@ type Options struct {
 	Retention time.Duration
 	// AccountStorage limits the bytes that one account stores in the database. 0 means unlimited.
 	AccountStorage int64
-	// EventsRetention is how long events are kept, delivered or not. 0 means forever.
-	EventsRetention time.Duration
+	// EventsRetention is how long events are kept, delivered or not. 0 means forever. If it is nil, see chooseRetention.
+	EventsRetention *time.Duration
 	Webhooks        Webhooks
 	Version         string // program version
 	// CrashWatcher is the command that handles this process's crash report right after it exits, before another node
@@ -193,7 +193,7 @@ func (o *Options) complete() error {
 		return fmt.Errorf("limit on unlinked accounts is %d, must not be negative", o.MaxUnpaired)
 	case o.Retention < 0 || o.Retention > 0 && o.Retention < reconcile.MinRetention:
 		return fmt.Errorf("idempotency retention is %v, must be 0 or at least %v", o.Retention, reconcile.MinRetention)
-	case o.EventsRetention < 0 || o.EventsRetention > 0 && o.EventsRetention < reconcile.MinRetention:
+	case o.EventsRetention != nil && *o.EventsRetention != 0 && *o.EventsRetention < reconcile.MinRetention:
 		return fmt.Errorf("event retention is %v, must be 0 or at least %v", o.EventsRetention, reconcile.MinRetention)
 	case o.PeerTLS != nil && !o.PeerTLS.Mutual():
 		return errors.New("peer TLS requires a CA certificate")

@@ -39,6 +39,7 @@ export const eventTypes: INodePropertyOptions[] = [
   { name: 'Group Left', value: 'group.left' },
   { name: 'Group Members Changed', value: 'group.participants' },
   { name: 'Group Updated', value: 'group.update' },
+  { name: 'History Import Progressed', value: 'session.history' },
   { name: 'Label Updated', value: 'label.update' },
   { name: 'Message Deleted', value: 'message.revoked' },
   { name: 'Message Delivery Status Changed', value: 'message.ack' },
