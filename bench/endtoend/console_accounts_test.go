@@ -188,7 +188,7 @@ func TestConsoleEditsEverySetting(t *testing.T) {
 		t.Helper()
 		b.run(chromedp.Click("#settings-"+section+" [type=submit]"), chromedp.Click("#done button"), chromedp.WaitNotPresent("#done button"))
 	}
-	b.run(chromedp.SetValue("#label", "Shop"), chromedp.SetValue("#proxy", "not a proxy"), chromedp.Click("#history"),
+	b.run(chromedp.SetValue("#label", "Shop"), chromedp.SetValue("#proxy", "not a proxy"), chromedp.SetValue("#history", "recent"),
 		chromedp.Click("#settings-general [type=submit]"), chromedp.WaitVisible("#settings-general [role=alert]"))
 	f.must(f.Client().PatchSettings(waitCtx(t), c, map[string]any{"device_name": "Changed elsewhere"}))
 	b.run(chromedp.SetValue("#proxy", "socks5://ana:secret@proxy.invalid:1080"))

@@ -6,6 +6,7 @@ import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
 import {href} from "../lib/route.js";
 import {Button, Card, Empty, Facts} from "../lib/ui.js";
+import {HistoryProgress} from "./history.js";
 import {HostedLink} from "./hostedlink.js";
 import {Pairing} from "./pairing.js";
 
@@ -23,8 +24,9 @@ export function Connection({me, cliente, query, account, isMissing, changes, ref
   }
   const isLinking = account ? needsPhone(account) : isMissing;
   return html`
-    ${isLinking && html`<${Pairing} me=${me} cliente=${cliente} progress=${account?.pairing} refresh=${refresh} />`}
+    ${isLinking && html`<${Pairing} me=${me} cliente=${cliente} account=${account} refresh=${refresh} />`}
     ${(isLinking || !me.may("read")) && me.may("control") && html`<${HostedLink} cliente=${cliente} />`}
+    ${account && !isLinking && html`<${HistoryProgress} account=${account} />`}
     ${account && !isLinking && html`<div class="columns account-cards">
       <${Details} account=${account} />
       <${Usage} cliente=${cliente} account=${account} />

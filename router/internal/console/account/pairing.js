@@ -4,13 +4,18 @@ import {useLoad, useNow} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useEffect, useState} from "../lib/preact.js";
 import {Card, Field, Form} from "../lib/ui.js";
+import {HistoryChoice} from "./history.js";
 import {Passkey} from "./passkey.js";
 
-/** @param {{me: Me, cliente: string, progress?: import("#api").LinkingProgress, refresh(): Promise<void>}} props */
-export function Pairing({me, cliente, progress, refresh}) {
+/** @param {{me: Me, cliente: string, account: import("#api").AccountDetails | null, refresh(): Promise<void>}} props */
+export function Pairing({me, cliente, account, refresh}) {
+  const [round, setRound] = useState(0); // rises when the codes on the page have become invalid
+  const progress = account?.pairing;
   const needsPasskey = progress?.method === "passkey" && progress.stage !== "none";
   return html`<${Card} id="link" title=${t("Link a phone")}>
-    ${needsPasskey ? html`<${Passkey} me=${me} cliente=${cliente} refresh=${refresh} />` : html`<div class="account-pairing">
+    ${!needsPasskey && me.may("control") &&
+      html`<${HistoryChoice} cliente=${cliente} account=${account} onNewCodes=${() => setRound(n => n + 1)} />`}
+    ${needsPasskey ? html`<${Passkey} me=${me} cliente=${cliente} refresh=${refresh} />` : html`<div key=${round} class="account-pairing">
       <${QRCode} cliente=${cliente} refresh=${refresh} />
       <div class="stack">
         <h3>${t("Scan the QR code")}</h3>

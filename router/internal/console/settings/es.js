@@ -6,11 +6,14 @@ export default {
   "Allow replies after an opt-out": "Permitir respuestas después de una baja",
   "Applies the next time the account connects to WhatsApp. If you edit it, enter the password again.":
     "Se aplica la próxima vez que la cuenta se conecte a WhatsApp. Si lo editas, vuelve a ingresar la contraseña.",
+  "Applies the next time you link a phone.": "Se aplica la próxima vez que vincules un teléfono.",
   "Applies to replies from the phone and from this console. With 0, the bot is never paused automatically.":
     "Se aplica a las respuestas desde el teléfono y desde esta consola. Con 0, el bot nunca se pausa automáticamente.",
   "Days": "Días",
   "Device name": "Nombre del dispositivo",
+  "Don't import": "No importar",
   "From|time": "Desde",
+  "Full history": "Historial completo",
   "General": "General",
   "Helps you recognize this account. It is never sent to WhatsApp.": "Te ayuda a reconocer esta cuenta. Nunca se envía a WhatsApp.",
   "How many chats with new people the account may start in any 24 hours.":
@@ -18,8 +21,7 @@ export default {
   "How the account is named, and how it connects to WhatsApp.": "Cómo se llama la cuenta y cómo se conecta a WhatsApp.",
   "If the person writes again, you can answer by hand for 24 hours.":
     "Si la persona vuelve a escribir, se le puede responder a mano durante 24 horas.",
-  "Import recent chats": "Importar chats recientes",
-  "Imports up to 2,000 messages the next time you link a phone.": "Importa hasta 2000 mensajes la próxima vez que vincules un teléfono.",
+  "Import earlier messages": "Importar mensajes anteriores",
   "Incoming messages and calls": "Mensajes y llamadas entrantes",
   "Label": "Etiqueta",
   "Mark incoming messages as read": "Marcar los mensajes recibidos como leídos",
@@ -34,6 +36,7 @@ export default {
     "Fuera de este horario, la bandeja de salida retiene sus mensajes. No afecta a los mensajes que envías directamente.",
   "Pause the bot after you reply, in minutes": "Pausar el bot después de que respondas, en minutos",
   "Proxy": "Proxy",
+  "Recent messages": "Mensajes recientes",
   "Reject incoming calls": "Rechazar las llamadas entrantes",
   "Reply to an opt-out": "Respuesta a una baja",
   "Reply to rejected calls": "Respuesta a las llamadas rechazadas",

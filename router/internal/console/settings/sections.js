@@ -53,13 +53,17 @@ export const sections = [{
       hint=${t("Applies the next time the account connects to WhatsApp. If you edit it, enter the password again.")}>
       ${input("proxy", s.proxy, {placeholder: "socks5://user:password@host:1080", spellcheck: false})}
     <//>
-    ${checkbox("history", s.history === "recent", t("Import recent chats"),
-      t("Imports up to 2,000 messages the next time you link a phone."))}`,
+    <${Field} label=${t("Import earlier messages")} hint=${t("Applies the next time you link a phone.")}>
+      <select id="history" name="history">
+        ${Object.entries({none: t("Don't import"), recent: t("Recent messages"), full: t("Full history")}).map(([value, label]) =>
+          html`<option value=${value} defaultSelected=${value === s.history}>${label}</option>`)}
+      </select>
+    <//>`,
   read: data => ({
     label: text(data, "label") || null,
     device_name: text(data, "device_name") || null,
     proxy: text(data, "proxy").trim() || null,
-    history: data.has("history") ? "recent" : "none",
+    history: text(data, "history"),
   }),
 }, {
   id: "incoming",

@@ -20,6 +20,7 @@ const stored = [
   "contact.opted_in",
   "session.status",
   "session.restriction",
+  "session.history",
   "group.joined",
   "group.left",
   "group.participants",
