@@ -54,6 +54,7 @@ type measureCommand struct {
 	Soak    sessions.Soak    `embed:"" prefix:"soak-" group:"soak"`
 	Webhook sessions.Webhook `embed:"" prefix:"webhook-" group:"webhook"`
 	Events  sessions.Events  `embed:"" prefix:"events-" group:"events"`
+	History sessions.History `embed:"" prefix:"history-" group:"history"`
 
 	OutboxDelay outbox.Delay `embed:"" prefix:"outbox-delay-" group:"outbox-delay"`
 	OutboxDrain outbox.Drain `embed:"" prefix:"outbox-drain-" group:"outbox-drain"`
@@ -80,7 +81,7 @@ type measureCommand struct {
 // scenarios returns all scenarios in the order in which they run.
 func (c *measureCommand) scenarios() []measure.Scenario {
 	return []measure.Scenario{&c.Turn, &c.Status, &c.Send, &c.Cloud, &c.Files, &c.FilesMemory, &c.FilesTexts, &c.FilesCPU, &c.FilesFaults,
-		&c.Conversions, &c.Groups, &c.Receive, &c.ReceiveCost, &c.IndexCost, &c.Webhook, &c.Events,
+		&c.Conversions, &c.Groups, &c.Receive, &c.ReceiveCost, &c.IndexCost, &c.Webhook, &c.Events, &c.History,
 		&c.OutboxDelay, &c.OutboxDrain, &c.OutboxBurst,
 		&c.OutboxIdle, &c.Start, &c.Idle, &c.Rest, &c.Against, &c.Failover, &c.Handoff, &c.Scale, &c.Takeover, &c.MassStart, &c.Neighbors,
 		&c.Tenants, &c.Conversations, &c.Encryption, &c.Placement, &c.Soak}

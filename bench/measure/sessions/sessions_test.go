@@ -61,6 +61,11 @@ func TestReceive(t *testing.T) {
 		"SQLite, 3 concurrent receivers: throughput with a webhook relative to no webhook")
 }
 
+func TestHistory(t *testing.T) {
+	s := measuretest.Run(t, &built, &History{Stores: []string{"sqlite"}, Messages: 200})
+	s.WantPositive(2, "SQLite, 2000 messages relative to 200: peak memory")
+}
+
 func TestWebhook(t *testing.T) {
 	s := measuretest.Run(t, &built, &Webhook{Store: "postgres", Clientes: 4, Rate: 40, For: time.Second, Backlog: 40})
 	s.WantPositive(2, "median phone-to-webhook latency",
