@@ -64,6 +64,7 @@ var n8nLabels = map[string]string{
 	account.EventStatus:           "Account Status Changed",
 	account.EventRestriction:      "Account Restricted",
 	account.EventPhone:            "Phone Offline or Back",
+	account.EventSessionHistory:   "History Import Progressed",
 	account.EventProfileUpdate:    "Profile Updated",
 	account.EventParticipants:     "Group Members Changed",
 	account.EventGroupUpdate:      "Group Updated",

@@ -18,6 +18,7 @@ const (
 	EventPasskey          = "session.passkey"
 	EventRestriction      = "session.restriction"
 	EventPhone            = "session.phone"
+	EventSessionHistory   = "session.history"
 	EventGroupJoined      = "group.joined"
 	EventGroupLeft        = "group.left"
 	EventParticipants     = "group.participants"
@@ -109,6 +110,7 @@ var EventTypes = []EventType{
 	{Name: EventPasskey, Transient: true, Wildcard: Streams, Description: "Linking requires a passkey step"},
 	{Name: EventRestriction, Wildcard: Streams | Webhooks, Description: "WhatsApp banned or locked the account, or limited its new chats"},
 	{Name: EventPhone, Description: "The account's phone has been silent for 10 days, or is back"},
+	{Name: EventSessionHistory, Wildcard: Streams | Webhooks, Description: "The import of the full history made progress, or ended"},
 	{Name: EventProfileUpdate, Description: "The account's own name, picture or privacy settings changed"},
 	{Name: EventGroupJoined, Wildcard: Streams | Webhooks, Description: "The account created or joined a group, or was added to one"},
 	{Name: EventGroupLeft, Wildcard: Streams | Webhooks, Description: "The account left a group or was removed, or the group was deleted"},

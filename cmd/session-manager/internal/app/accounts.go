@@ -3,12 +3,14 @@ package app
 import (
 	"context"
 	"errors"
+	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/cluster/etcd"
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/node/store"
+	"session-manager/node/store/device"
 	"session-manager/node/store/usage"
 	"session-manager/router"
 	"session-manager/router/api"
@@ -23,6 +25,7 @@ type accountLister struct {
 	view       *etcd.View
 	token      func(revision int64) ownership.Token
 	storeIsOld bool // the store is an outdated copy, so no account can start
+	retention  time.Duration
 }
 
 // Stores returns the parts of the store that routes use, or the zero value while this node is starting.
@@ -36,6 +39,7 @@ func (b *backend) Stores() router.Stores {
 		Links: a.store.Links, Revocations: a.store.Keys, BotPauses: a.store.BotPauses,
 		Outbox: a.store.Outbox, OptOuts: a.store.OptOuts, Addresses: a.store.Contacts, Batches: a.batches,
 		Erasures: erasures{a.store.Eraser, a.webhooks.Registry, a.search}, Search: a.search,
+		Archive: a.store.Events, Retention: a.eventsRetention,
 		Overviews: a, Chatwoot: chatwoot.Stores{Bridge: a.bridge, Records: a.store.Bridges},
 	}
 }
@@ -58,7 +62,7 @@ func (b *backend) Sessions() api.Sessions {
 }
 
 func (a *app) accounts() accountLister {
-	return accountLister{a.store, a.usage, a.view, a.keeper.Token, errors.Is(a.reason.Get(), ownership.ErrOldStore)}
+	return accountLister{a.store, a.usage, a.view, a.keeper.Token, errors.Is(a.reason.Get(), ownership.ErrOldStore), a.eventsRetention}
 }
 
 // List returns up to limit accounts that match want, in ascending order, and the cursor of the next page or 0.
@@ -100,7 +104,9 @@ func (a accountLister) Get(ctx context.Context, c ownership.Cliente) (api.Accoun
 	}
 	info := a.describe(&entry)
 	info.Storage = a.usage.Usage(ctx, c)
-	return info, queues, true, nil
+	info.Retention = a.retention
+	info.History, err = device.ReadHistoryImport(ctx, a.store.DB, c)
+	return info, queues, true, err
 }
 
 // describe returns the current state of an account. The stored snapshot is valid only while the process that saved it
