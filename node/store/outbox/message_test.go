@@ -14,7 +14,8 @@ import (
 
 // unstoredFields are the fields of a message that the outbox doesn't store, besides File.Content.
 var unstoredFields = []string{
-	".UnlessBotPaused", ".QueuedAsReply", // it has a column
+	".UnlessBotPaused",          // the outbox rejects it
+	".QueuedAsReply", ".SentBy", // they have columns
 	".VotedFor",            // the session sets it
 	".Choices.SharedSince", // only the Cloud API sets it
 	".Of.OwnOnly",          // it is set only in ReplyTo
