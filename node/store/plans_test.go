@@ -95,6 +95,7 @@ var frequentStatements = map[string]struct{ statement, args string }{
 	"unindexed":    {storetest.SQL("chatindex.unindexedEventsSQL"), "7, 1, 256"},
 	"search":       {storetest.SQL("searchindex.sourcesSQL"), "7, '{1,2}', 3"},
 	"edited":       {storetest.SQL("searchindex.targetsSQL"), "7, '{ID}'"},
+	"stored since": {storetest.SQL("eventlog.oldestMessageSQL"), "7, 1"},
 	"blocks":       {storetest.SQL("searchindex.occupiedBlocksSQL"), "7, 512"},
 	"backfill":     {storetest.SQL("chatindex.backfillMessagesSQL"), "7, '{1}', '{c}', '{ID}', '{0}', '{false}', '{1}'"},
 	"own changes":  {storetest.SQL("chatindex.ownChangesSQL"), "7, 1, 256"},
