@@ -19,6 +19,7 @@ const (
 	typeLocation = "location"
 	typeContact  = "contact"
 	typePoll     = "poll"
+	typeOrder    = "order"
 	typeAlbum    = "album"
 )
 
@@ -60,13 +61,23 @@ func (p *Phone) compose(msg *outgoing, w SendRequest) error {
 		if err = msg.setPoll(w.Poll, info); err != nil {
 			return err
 		}
+	case typeOrder:
+		order, err := p.server.PlaceOrder(p.self.LID, msg.to, w.Order)
+		if err != nil {
+			return err
+		}
+		order.Message = new(cmp.Or(w.Text, w.Message))
+		order.ContextInfo = info
+		msg.message.OrderMessage = order
+		msg.kind = "media"
+		msg.media = "order"
 	case typeAlbum:
 		if msg.message.AlbumMessage, err = newAlbum(w.Items, info); err != nil {
 			return err
 		}
 	default:
 		if _, ok := fileTypes[w.Type]; !ok {
-			return fmt.Errorf("%w: type %q: phones write text, location, contact, poll, album, %s", server.ErrBadInput, w.Type,
+			return fmt.Errorf("%w: type %q: phones write text, location, contact, poll, album, order, %s", server.ErrBadInput, w.Type,
 				strings.Join(slices.Sorted(maps.Keys(fileTypes)), ", "))
 		}
 		if err = p.attach(msg, w, info); err != nil {

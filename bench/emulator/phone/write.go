@@ -28,7 +28,7 @@ type SendRequest struct {
 	// Text is the text of a new or edited message. Message is an alias.
 	Text    string `json:"text,omitempty"`
 	Message string `json:"message,omitempty"`
-	// Type is the type of a new message: text (the default), location, contact, poll or album, or one of the media
+	// Type is the type of a new message: text (the default), location, contact, poll, order or album, or one of the media
 	// types image, video, gif, video_note, audio, voice, document and sticker. Media types require File, and all except
 	// audio, voice and sticker accept a Caption.
 	Type    string      `json:"type,omitempty"`
@@ -58,6 +58,8 @@ type SendRequest struct {
 	// poll.
 	Contacts []Contact `json:"contacts,omitempty"`
 	Poll     *Poll     `json:"poll,omitempty"`
+	// Order is the cart of an order. Text is the customer's optional note.
+	Order server.Cart `json:"order,omitzero"`
 	// Raw is any waE2E.Message in protobuf's JSON form, and replaces Type and its fields. A part of it whose directPath is a key of
 	// Files gets that file. UnknownField adds a field with a number that this build doesn't know, inside any wrappers of Raw.
 	Raw          json.RawMessage       `json:"raw,omitempty"`

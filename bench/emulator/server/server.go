@@ -48,6 +48,7 @@ type Server struct {
 	lids     map[string]*account // by LID user
 	forms    map[string]*account // by alternative national form of the number
 	groups   map[string]*group   // by group user
+	orders   map[string]order    // by ID
 	hiding   bool                // at least one account hides its phone number
 	calls    []*call             // oldest first
 	refs     map[string]*pairing // by QR reference
@@ -75,6 +76,7 @@ func New(options Options, ref *referee.Referee) (*Server, error) {
 		lids:     make(map[string]*account),
 		forms:    make(map[string]*account),
 		groups:   make(map[string]*group),
+		orders:   make(map[string]order),
 		refs:     make(map[string]*pairing),
 		codes:    make(map[string]*pairing),
 		conns:    make(map[*conn]struct{}),
