@@ -272,18 +272,21 @@ func TestCheckReturnsResultPerInput(t *testing.T) {
 	if err := fx.emu.SetNames("5491155550001", "Panaderia Eva", "eva"); err != nil {
 		t.Fatal(err)
 	}
+	fx.must(fx.emu.SetNames(friend, "Optica Sol", "sol"))
 	lid := func(number string) string { return server.LIDOf(number) + "@lid" }
 	inputs := []string{"Eva", "011 5555-0001", "+" + friend, "5491155550009", lid(friend), "1@lid", "1-2@g.us", friend}
 	found, err := s.recipients.Check(context.Background(), inputs, "AR")
 	if err != nil || len(found) != len(inputs) {
 		t.Fatal(found, err)
 	}
-	other := account.Contact{Exists: true, Phone: friend, LID: lid(friend), JID: friend + "@s.whatsapp.net"}
+	other := account.Contact{Exists: true, Phone: friend, LID: lid(friend), JID: friend + "@s.whatsapp.net",
+		Business: "Optica Sol", Username: "sol"}
 	for i, want := range []account.Contact{
 		{Err: account.ErrInvalidRecipient},
 		{Exists: true, Phone: "5491155550001", LID: lid("5491155550001"), JID: "5491155550001@s.whatsapp.net",
 			Business: "Panaderia Eva", Username: "eva"},
-		other, {}, {Exists: true, LID: lid(friend), JID: lid(friend)}, {}, {Err: account.ErrInvalidRecipient}, other,
+		other, {}, {Exists: true, LID: lid(friend), JID: lid(friend), Business: "Optica Sol", Username: "sol"},
+		{}, {Err: account.ErrInvalidRecipient}, other,
 	} {
 		got := found[i]
 		if want.Input = inputs[i]; !errors.Is(got.Err, want.Err) {
@@ -312,7 +315,7 @@ func TestCheckReturnsResultPerInput(t *testing.T) {
 	}
 }
 
-func TestCheckBatchesLIDsInOneQuery(t *testing.T) {
+func TestCheckBatchesLIDs(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t)
 	s := fx.pair(newFakeAccount(t))
@@ -320,7 +323,7 @@ func TestCheckBatchesLIDsInOneQuery(t *testing.T) {
 	for _, number := range []string{"5491155550001", "5491155550002"} {
 		inputs = append(inputs, server.LIDOf(addPhone(t, fx, number))+"@lid")
 	}
-	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "usync", Code: 503, Every: 2}) // rejects the second query
+	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "usync", Code: 503, Every: 3}) // allows one query for devices and one for names
 	found, err := s.recipients.Check(t.Context(), inputs, "")
 	if err != nil {
 		t.Fatal(err)

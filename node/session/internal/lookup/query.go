@@ -38,16 +38,20 @@ func Query(id string, numbers []string) []waBinary.Node {
 			{Tag: "contact", Content: []byte("+" + n)}, // without the plus, WhatsApp finds no account
 		}})
 	}
+	return usyncQuery(id, users, []waBinary.Node{
+		{Tag: "contact", Attrs: waBinary.Attrs{"addressing_mode": "lid"}},
+		{Tag: "business", Content: []waBinary.Node{{Tag: "verified_name"}}},
+		{Tag: "disappearing_mode"}, // unused, but whatsmeow asks for it
+		{Tag: "username"},
+	})
+}
+
+func usyncQuery(id string, users, protocols []waBinary.Node) []waBinary.Node {
 	return []waBinary.Node{{
 		Tag:   "usync",
 		Attrs: waBinary.Attrs{"sid": id, "index": "0", "last": "true", "mode": "query", "context": "interactive"},
 		Content: []waBinary.Node{
-			{Tag: "query", Content: []waBinary.Node{
-				{Tag: "contact", Attrs: waBinary.Attrs{"addressing_mode": "lid"}},
-				{Tag: "business", Content: []waBinary.Node{{Tag: "verified_name"}}},
-				{Tag: "disappearing_mode"}, // unused, but whatsmeow asks for it
-				{Tag: "username"},
-			}},
+			{Tag: "query", Content: protocols},
 			{Tag: "list", Content: users},
 		},
 	}}

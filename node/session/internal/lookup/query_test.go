@@ -65,3 +65,23 @@ func TestReadReportsErrors(t *testing.T) {
 		}
 	}
 }
+
+func TestThrottledNamesQueryStartsTheBackoff(t *testing.T) {
+	resp := node{Tag: "error", Attrs: attrs{"code": "429", "backoff": "3600"}}
+	for _, tag := range []string{"username", "result", "usync", "iq"} {
+		resp = node{Tag: tag, Content: []node{resp}}
+	}
+
+	var r Resolver
+	queries := 0
+	for range 2 {
+		err := r.WithBackoff(func() error {
+			queries++
+			_, err := ReadNames(&resp)
+			return err
+		})
+		if !errors.As(err, new(*ThrottledError)) || queries != 1 {
+			t.Errorf("got %v after %d queries, want throttling after one", err, queries)
+		}
+	}
+}

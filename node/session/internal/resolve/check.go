@@ -8,10 +8,13 @@ import (
 	"slices"
 	"time"
 
+	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
 	"session-manager/node/session/internal/addr"
+	"session-manager/node/session/internal/conn"
+	"session-manager/node/session/internal/lookup"
 )
 
 // Check resolves numbers as background lookups, which are paced and limited per day, and returns the results in the
@@ -70,14 +73,36 @@ func (r *Recipients) fillLIDContacts(ctx context.Context, byLID map[types.JID][]
 		return err
 	}
 	exists, err := r.existingLIDs(ctx, client, slices.Collect(maps.Keys(byLID))...)
+	if err != nil || len(exists) == 0 {
+		return err
+	}
+
+	var names map[string]lookup.Person
+	err = r.lookups.WithBackoff(func() (err error) {
+		names, err = r.queryNames(ctx, client, slices.Collect(maps.Keys(exists)))
+		lookupSource{r}.reportThrottling(nil, err)
+		return err
+	})
 	if err != nil {
 		return err
 	}
+
 	people := addr.People(ctx, client)
 	for lid := range exists {
 		for _, c := range byLID[lid] {
 			c.Exists, c.LID, c.JID, c.Phone = true, lid.String(), lid.String(), people.Other(lid).User
+			c.Username = names[lid.User].Username
+			c.Business = names[lid.User].Business
 		}
 	}
 	return nil
+}
+
+// queryNames asks WhatsApp for the usernames and business names of LIDs.
+func (r *Recipients) queryNames(ctx context.Context, client *whatsmeow.Client, lids []types.JID) (map[string]lookup.Person, error) {
+	resp, err := r.conn.Query(ctx, conn.IQ{Namespace: "usync", Type: "get", Content: lookup.NamesQuery(conn.NewRequestID(client), lids)})
+	if err != nil {
+		return nil, translateRateLimit(err)
+	}
+	return lookup.ReadNames(resp)
 }
