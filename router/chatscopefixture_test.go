@@ -75,7 +75,7 @@ func (f *chatFixture) startOwner() *testNode {
 		{"SAME", knownLID}, {"SAME", otherGroup}, {"OTHER", otherPhone + "@s.whatsapp.net"}, {"GROUP", ownGroup}, {"OWN", knownLID},
 	} {
 		w.events.rows = append(w.events.rows, account.Event{Sequence: int64(i) + 1, Name: account.EventMessage, Epoch: "1.7",
-			Payload: fmt.Appendf(nil, `{"id":%q,"chat":%q,"from_me":true}`, m[0], m[1])})
+			Payload: fmt.Appendf(nil, `{"id":%q,"chat":%q,"from_me":true,"type":"order"}`, m[0], m[1])})
 	}
 	w.events.own(f.t)
 	f.testNode = start(f.t, w, nil)

@@ -1756,6 +1756,49 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /messages/{id}/order:
+    get:
+      operationId: getOrder
+      tags: [messages]
+      summary: Get the items of a cart
+      description: |-
+        Asks WhatsApp for the items of a stored message of the type `order`. The account must be online.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          description: The message's ID.
+          required: true
+          schema: {type: string, minLength: 1}
+          example: "3A08F2EDE9CDFC8277C6"
+        - name: chat
+          in: query
+          description: The message's chat, in case two messages have the same ID.
+          schema: {$ref: "#/components/schemas/ChatAddress"}
+      responses:
+        "200":
+          description: The cart.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Order"}
+              example:
+                id: "1000000000000042"
+                items: [{id: "1", name: Cake, quantity: 2, amount: 12.99, currency: BRL}]
+                amount: 25.98
+                currency: BRL
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "410": {$ref: "#/components/responses/Gone"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /messages/{id}/media:
     get:
       operationId: getMedia
@@ -7720,7 +7763,9 @@ components:
             - `DELETE_WINDOW_CLOSED` (409): The message is older than 60 hours, so it can't be deleted for everyone
             - `MESSAGE_NOT_FOUND` (404): The account has no stored message with this ID
             - `INDEXING` (503): The request needs an older message, and the account's events are still being indexed after an upgrade
-            - `MESSAGE_DELETED` (409): The message has been deleted, so it can't be edited, deleted or reacted to
+            - `MESSAGE_DELETED` (409): The message has been deleted, so it can't be edited, deleted or reacted to, and its order can't be read
+            - `NOT_AN_ORDER` (404): The message isn't a cart, so it has no items
+            - `ORDER_UNAVAILABLE` (410): The cart was stored without the token for its items, or WhatsApp doesn't have it
             - `NOT_ADMIN` (403): The account isn't an admin of the group or channel
             - `IDEMPOTENCY_KEY_REUSED` (422): The `Idempotency-Key` was already used for a different request
             - `NOT_ON_WHATSAPP` (404): The number or LID isn't on WhatsApp
@@ -11299,7 +11344,7 @@ components:
         section: {type: string, description: "The title of the list's section or the carousel's card, cut to 100 bytes."}
         url: {type: string, description: "The address that a `url` button opens."}
         phone: {type: string, description: "The number that a `call` button dials."}
-        code: {type: string, description: "The text that a `copy` button copies."}
+        code: {type: string, description: "The text that a `copy` button copies, or the Pix key or code of a payment button."}
     MessageForm:
       description: A completed form.
       type: object
@@ -11308,7 +11353,7 @@ components:
         name: {type: string, description: WhatsApp's name for the kind of form.}
         response_json: {type: string, description: "The answers, exactly as sent. They may not be valid JSON."}
     MessageOrder:
-      description: A cart. WhatsApp doesn't include the items in the message.
+      description: "A cart. `GET /messages/{id}/order` returns its items."
       type: object
       required: [id, title, item_count]
       properties:
@@ -11316,6 +11361,25 @@ components:
         title: {type: string, description: The order's title.}
         item_count: {type: integer, description: The number of items.}
         amount: {type: number, description: "The amount in whole currency units, such as 12.99."}
+        currency: {type: string, description: The ISO 4217 currency code.}
+    Order:
+      description: A cart with its items.
+      type: object
+      required: [id, items]
+      properties:
+        id: {type: string, description: The order's ID.}
+        items: {type: array, items: {$ref: "#/components/schemas/OrderItem"}}
+        amount: {type: number, description: The total in whole currency units. It is absent if the catalog has no prices.}
+        currency: {type: string, description: The ISO 4217 currency code.}
+    OrderItem:
+      description: A product in a cart.
+      type: object
+      required: [id, name, quantity]
+      properties:
+        id: {type: string, description: WhatsApp's ID for the product.}
+        name: {type: string, description: The product's name.}
+        quantity: {type: integer, description: How many the customer wants.}
+        amount: {type: number, description: "The price of one, such as 12.99. It is absent if the catalog has no price."}
         currency: {type: string, description: The ISO 4217 currency code.}
     MessageProduct:
       description: An item in a catalog.

@@ -146,6 +146,7 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	f.requestStoryRoutes(n, c)
 	f.requestOutboxRoutes(n, c)
 	f.requestHistoryRoutes(n, c)
+	must(200, "GET", "/messages/"+f.receiveCart(c, f.ana, "", server.CartItem{Name: "Tea", Quantity: 1})+"/order", c, nil, nil)
 	f.requestChatStateRoutes(n, c)
 	f.requestProfileRoutes(n, c)
 	must(204, "DELETE", "/contacts/"+f.ana+"/data", c, nil, nil)

@@ -181,7 +181,11 @@ var (
 	Indexing = add("INDEXING", 503, "This account's older messages are still being indexed; retry",
 		"The request needs an older message, and the account's events are still being indexed after an upgrade")
 	MessageDeleted = add("MESSAGE_DELETED", 409, "The message has already been deleted for everyone",
-		"The message has been deleted, so it can't be edited, deleted or reacted to")
+		"The message has been deleted, so it can't be edited, deleted or reacted to, and its order can't be read")
+	NotAnOrder       = add("NOT_AN_ORDER", 404, "This message is not an order", "The message isn't a cart, so it has no items")
+	OrderUnavailable = add("ORDER_UNAVAILABLE", 410,
+		"The order was stored without its token, or WhatsApp doesn't have it; look at the cart on the phone",
+		"The cart was stored without the token for its items, or WhatsApp doesn't have it")
 	NotAdmin = add("NOT_ADMIN", 403, "Only group admins can do this; ask one to make this account an admin",
 		"The account isn't an admin of the group or channel")
 	KeyReused = add("IDEMPOTENCY_KEY_REUSED", 422, "Idempotency-Key was already used with a different body",

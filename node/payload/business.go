@@ -17,7 +17,7 @@ type Button struct {
 	Section     string `json:"section,omitempty"` // the title of the list's section or the carousel's card
 	URL         string `json:"url,omitempty"`
 	Phone       string `json:"phone,omitempty"`
-	Code        string `json:"code,omitempty"` // the text that a copy button copies
+	Code        string `json:"code,omitempty"` // the text that a copy button copies, or a Pix key or code
 }
 
 // readBusiness reads templates, buttons, lists and interactive messages.
@@ -169,6 +169,9 @@ func (c *Content) addFlowButton(name, paramsJSON string, b Button) {
 	if len(params.Sections) == 0 {
 		b.Type, b.Title, b.ID = cmp.Or(flowButtonTypes[name], name), cmp.Or(params.Text, params.FormText, b.Title), cmp.Or(params.ID, b.ID)
 		b.URL, b.Phone, b.Code = params.URL, params.Phone, params.Code
+		if name == "payment_info" || name == "review_and_pay" {
+			c.readPaymentButton(paramsJSON, &b)
+		}
 		c.addButton(b)
 	}
 }

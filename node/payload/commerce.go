@@ -2,8 +2,13 @@ package payload
 
 import (
 	"cmp"
+	"encoding/json"
+	"strings"
 
 	"go.mau.fi/whatsmeow/proto/waE2E"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
 )
 
 // Price is an amount of money. Both fields are absent if the message names none.
@@ -12,7 +17,7 @@ type Price struct {
 	Currency string  `json:"currency,omitempty"`
 }
 
-// Order is a cart that a customer has sent. The message doesn't list the items.
+// Order is a cart that a customer has sent. The message doesn't list the items; see OrderOf.
 type Order struct {
 	ID        string `json:"id"`
 	Title     string `json:"title"`
@@ -85,6 +90,47 @@ func (c *Content) readInvoice(m *waE2E.InvoiceMessage) {
 		})
 	}
 	c.setText(m.GetNote())
+}
+
+// readPaymentButton reads the amount of a payment button, and adds its Pix key or code to b.
+func (c *Content) readPaymentButton(paramsJSON string, b *Button) {
+	type pix struct {
+		Merchant string `json:"merchant_name"`
+		Key      string `json:"key"`
+		Code     string `json:"code"` // includes the key and the amount
+	}
+	var params struct {
+		Currency string `json:"currency"`
+		Total    struct {
+			Value  float64 `json:"value"`
+			Offset float64 `json:"offset"` // the divisor
+		} `json:"total_amount"`
+		Settings []struct {
+			Static  *pix `json:"pix_static_code"`
+			Dynamic *pix `json:"pix_dynamic_code"`
+		} `json:"payment_settings"`
+	}
+	_ = json.Unmarshal([]byte(paramsJSON), &params) // untrusted input: use whichever fields parse
+
+	if total := params.Total; total.Value > 0 && c.Payment == nil { // a bare key comes with a total of 0
+		c.Payment = &Price{Amount: total.Value / max(total.Offset, 1), Currency: params.Currency}
+	}
+
+	for _, setting := range params.Settings {
+		if p := cmp.Or(setting.Dynamic, setting.Static); p != nil {
+			b.Title = cmp.Or(b.Title, strings.TrimSuffix("Pix: "+p.Merchant, ": "))
+			b.Code = cmp.Or(p.Code, b.Code, p.Key)
+		}
+	}
+}
+
+// OrderOf converts WhatsApp's details of a cart, whose prices are in thousandths.
+func OrderOf(d *types.OrderDetails) account.Order {
+	items := make([]account.OrderItem, len(d.Products))
+	for i, p := range d.Products {
+		items[i] = account.OrderItem{ID: p.ID, Name: p.Name, Quantity: p.Quantity, Amount: float64(p.Price) / 1000, Currency: p.Currency}
+	}
+	return account.Order{ID: d.ID, Items: items, Amount: float64(d.Price.Total) / 1000, Currency: d.Price.Currency}
 }
 
 func thousandths[N int64 | uint64](amount N, currency string) Price {

@@ -53,6 +53,9 @@ func (c *Content) readContext(info *waE2E.ContextInfo, people People) {
 		ClickID: ad.GetCtwaClid(), SourceID: ad.GetSourceID(), SourceType: ad.GetSourceType(), SourceURL: ad.GetSourceURL(),
 		Title: ad.GetTitle(), Body: ad.GetBody(), ThumbnailURL: ad.GetThumbnailURL(),
 	}
+	if info.GetEntryPointConversionSource() == "ctwa_ad" { // other entry points, such as a search or a wa.me link, aren't ads
+		referral.SourceType = cmp.Or(referral.SourceType, "ad")
+	}
 	if referral != (Referral{}) {
 		c.Referral = new(referral)
 	}

@@ -74,6 +74,9 @@ var coreHandlers = []handler{
 	on(plain, func(ctx context.Context, s *Session, c *account.Upload) error {
 		return s.media.Upload(ctx, c)
 	}),
+	on(plain, func(ctx context.Context, s *Session, c *account.ReadOrder) error {
+		return s.readOrder(ctx, c)
+	}),
 
 	// Limits and opt-outs.
 	on(usesSettings, func(ctx context.Context, s *Session, c *account.ReadLimits) (err error) {

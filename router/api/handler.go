@@ -72,7 +72,7 @@ func (h *Handler) Routes() []call.Action {
 	return slices.Concat(
 		h.statusRoutes(), h.sessionRoutes(), h.settingsRoutes(), h.qrRoutes(), h.pairingRoutes(), h.hubRoutes(),
 		h.sendRoutes(), h.messageRoutes(), h.chatRoutes(), h.searchRoutes(), h.callRoutes(), h.optOutRoutes(), h.limitRoutes(),
-		h.historyRoutes(), h.botPauseRoutes(),
+		h.historyRoutes(), h.botPauseRoutes(), h.orderRoutes(),
 	)
 }
 

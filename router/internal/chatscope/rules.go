@@ -36,6 +36,7 @@ var rules = map[string]rule{
 	"GET /messages":            {check: narrowedTo("chat")},
 	"GET /messages/{id}":       {check: narrowedTo("chat")},
 	"GET /messages/{id}/media": {check: narrowedTo("chat")},
+	"GET /messages/{id}/order": {check: narrowedTo("chat")},
 
 	"GET /chats/{chat}/messages":     {check: inArg("chat")},
 	"POST /chats/{chat}/read":        {check: inArg("chat")},
