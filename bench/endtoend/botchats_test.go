@@ -1,11 +1,13 @@
 package endtoend_test
 
 import (
+	"fmt"
 	"net/http"
 	"testing"
 	"time"
 
 	"session-manager/bench/emulator/phone"
+	"session-manager/bench/emulator/server"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/samples"
 	"session-manager/node/lib/testwait"
@@ -77,6 +79,16 @@ var botTranscripts = map[string]func(c *botChat){
 		c.modelIsTold("[Location: Home]\nhttps://maps.google.com/?q=-34.6,-58.4\n[Contact: Eva, 5491100000009]\n" +
 			"[Document: list.txt]\nMy list\n[Photo]\n[View-once message, which only the phone can show]").andReplies("Got it")
 		c.phoneShows("Got it")
+	},
+
+	"a cart and a Pix key": func(c *botChat) {
+		const pix = `{"payment_settings":[{"pix_static_code":{"merchant_name":"Ana","key":"ana@example.com"}}]}`
+		c.sends(phone.SendRequest{Type: "order", Text: "By Friday", Order: server.Cart{
+			Currency: "BRL", Items: []server.CartItem{{Name: "Cake", Quantity: 2, Amount: 15}},
+		}})
+		c.sendsRaw(fmt.Sprintf(`{"interactiveMessage":{"nativeFlowMessage":{"buttons":[{"name":"payment_info","buttonParamsJSON":%q}]}}}`, pix))
+		c.modelIsTold("[Cart: 2 items, 30 BRL]\nBy Friday\n2 x Cake\n[Button: Pix: Ana, ana@example.com]").andReplies("Two cakes")
+		c.phoneShows("Two cakes")
 	},
 
 	"voice notes": func(c *botChat) {

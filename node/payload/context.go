@@ -73,6 +73,10 @@ func (c *Content) quote(info *waE2E.ContextInfo, people People) {
 	if info.GetStanzaID() == "" {
 		return
 	}
+	if quoted.ViewOnce {
+		quoted.Caption = nil
+	}
+
 	quoted.mention(contextOf(m.body), people)
 	c.ReplyTo = &Reference{
 		ID: info.GetStanzaID(), Sender: textOrNil(people.resolveText(info.GetParticipant())), Text: cmp.Or(quoted.Text, quoted.Caption),

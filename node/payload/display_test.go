@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+
+	"go.mau.fi/whatsmeow/proto/waE2E"
 )
 
 func TestEveryKindOfMessageHasADescription(t *testing.T) {
@@ -45,5 +47,14 @@ func TestDisplayText(t *testing.T) {
 		if got := d.Text(); got != row.want {
 			t.Errorf("%s: got %q, want %q", row.fields, got, row.want)
 		}
+	}
+}
+
+func TestQuoteDoesNotRevealAViewOnceCaption(t *testing.T) {
+	var d Display
+	photo := &waE2E.Message{ImageMessage: &waE2E.ImageMessage{Caption: new("secret"), ViewOnce: new(true)}}
+	d.quote(&waE2E.ContextInfo{StanzaID: new("A"), QuotedMessage: photo}, People{})
+	if got := d.Quote(); got != "[Reply to a message]" {
+		t.Errorf("got %q", got)
 	}
 }
