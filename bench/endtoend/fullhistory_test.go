@@ -177,7 +177,8 @@ func importWithKill(t *testing.T, store string, count int) {
 		f.waitBody(f.c, fmt.Sprint("/messages?q=old+", n), f.old[n-1])
 	}
 	f.wantImportedBefore(sink, f.sendInbound(f.c, "after"), 0)
-	if !slices.ContainsFunc(sink.eventsOf(f.c), func(e envelope) bool { return e.Event == "session.history" && e.Payload["state"] == "done" }) {
+	if !slices.ContainsFunc(sink.eventsOf(f.c),
+		func(e envelope) bool { return e.Event == "session.history" && e.Payload["state"] == "done" }) {
 		t.Error("the webhook didn't learn that the import is done")
 	}
 }
@@ -268,6 +269,22 @@ func TestFullHistoryAfterRelinkAndErasure(t *testing.T) {
 			f.waitQR(f.c)
 			f.waitBody(f.c, "/session", `"history":{"state":"none","imported":0,"skipped":0,"updated_at":null}`)
 		})
+	}
+}
+
+func TestMessagesFromWhileUnlinkedAreNotFullHistory(t *testing.T) {
+	t.Parallel()
+	f := startWithOldMessages(t, cluster.Options{Nodes: 1, Embedded: true}, 1)
+	f.link("none")
+	f.must(f.Client().Command(waitCtx(t), "POST", "/session/logout", f.c))
+	missed, err := f.Emulator.SendMessage(waitCtx(t), f.ana, f.own, "A cake, please")
+	f.must(err)
+
+	f.link("full")
+	for id, want := range map[string]any{missed: nil, f.old[0]: true} {
+		if got := f.waitEventOf(f.c, id).Payload; got["full_history"] != want {
+			t.Errorf("got %v, want full_history %v", got, want)
+		}
 	}
 }
 

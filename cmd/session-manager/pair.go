@@ -40,6 +40,7 @@ func (c *pairCmd) Run(ctx context.Context, s streams) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, c.Wait, fmt.Errorf("%w after %v; run the command again for a new code", errNotPaired, c.Wait))
 	defer cancel()
 	last, picture, shown := pairStatus{}, "", ""
+	var failure string // printed below each later code, because a code clears the screen
 	for {
 		var status pairStatus
 		err := c.get(ctx, "/status", &status)
@@ -53,6 +54,9 @@ func (c *pairCmd) Run(ctx context.Context, s streams) error {
 		}
 		if status.State != last.State {
 			c.printState(s.out, status)
+		}
+		if status.State == "AUTH_FAILURE" {
+			failure = "The last attempt ended with " + c.failureReason(ctx, status) + "\n"
 		}
 		if status.State == "QR_REQUIRED" && status.QR == nil && status.Action != last.Action { // WhatsApp asks for a passkey
 			fmt.Fprintf(s.out, "Account %d: %s\n", c.Cliente, status.Action)
@@ -74,6 +78,7 @@ func (c *pairCmd) Run(ctx context.Context, s streams) error {
 				}
 				shown = string(text)
 				c.printCode(s.out, drawCode(code))
+				fmt.Fprint(s.out, failure)
 			}
 		}
 		last = status

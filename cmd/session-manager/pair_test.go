@@ -59,10 +59,14 @@ func TestPairShowsEachCodeUntilReady(t *testing.T) {
 			fmt.Fprint(w, map[int32]string{2: first, 4: second}[polls.Load()])
 			return
 		}
+		if r.URL.Path != "/status" {
+			fmt.Fprint(w, `{"last_error_message":"another number"}`)
+			return
+		}
 		state, code := "READY", "null"
 		switch n := polls.Add(1); n {
 		case 1:
-			state = "INITIALIZING"
+			state = "AUTH_FAILURE"
 		case 2:
 			state, code = "QR_REQUIRED", `"first picture"`
 		case 3:
@@ -79,6 +83,10 @@ func TestPairShowsEachCodeUntilReady(t *testing.T) {
 	if code := run([]string{"pair", "51", "--url", node.URL}, &out, &errOut); code != 0 {
 		t.Fatalf("exit %d, %s", code, errOut.String())
 	}
+	if !strings.Contains(out.String(), "AUTH_FAILURE: another number") {
+		t.Error("the output lacks the reason for the failed attempt")
+	}
+
 	var codes, block []string
 	for line := range strings.Lines(out.String() + "\n") {
 		if line = strings.TrimSuffix(line, "\n"); strings.ContainsAny(line, "█▀▄") {

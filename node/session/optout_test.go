@@ -196,7 +196,7 @@ func TestOnlyLivePrivateAnswersAreKeywords(t *testing.T) {
 	for _, e := range []*events.Message{inGroup, own, caption, textFromFriend("E", "don't stop")} {
 		fx.handle(s, acct, e)
 	}
-	imported := s.receiver.NewImport(s.conn.Current().Client, true)
+	imported := s.receiver.NewImport(s.conn.Current().Client)
 	_, err := imported.Add(t.Context(), textFromFriend("F", "stop"), time.Now())
 	fx.must(errors.Join(err, imported.Flush(t.Context())))
 	fx.wantOptOuts(acct, 0, 0, 0)

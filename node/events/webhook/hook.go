@@ -75,8 +75,8 @@ func (h *hook) ignores(e *account.Event) bool {
 	return s.Chat != "" && h.ignored.has(s.addresses())
 }
 
-// skipsImported reports whether the webhook skips an event from the phone's history. Live events would wait behind a full import, a bot would
-// answer old messages, and Chatwoot dates messages by their arrival.
+// skipsImported reports whether the webhook skips an event from the phone's history. Live events would wait behind a full import, a bot
+// would answer old messages, and Chatwoot dates messages by their arrival.
 func (h *hook) skipsImported(e *account.Event, isFull bool) bool {
 	if h.History != nil {
 		return !*h.History

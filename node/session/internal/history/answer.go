@@ -83,7 +83,7 @@ func (im *Importer) storeAnswer(ctx context.Context, client *whatsmeow.Client, a
 
 	// Times in history are whole seconds, and the order of storing breaks ties. So a message from the anchor's second would follow it.
 	latest := time.UnixMicro(a.Anchor - 1)
-	imported := im.receiver.NewImport(client, false)
+	imported := im.receiver.NewImport(client)
 	for _, m := range a.messages.oldestFirst() {
 		at := m.event.Info.Timestamp
 		if at.After(latest) {

@@ -142,8 +142,8 @@ var chunkOrder = map[waE2E.HistorySyncType]byte{
 
 const firstFullRank = 64
 
-// rankOf returns a chunk's place in the order of importing, and whether its kind is imported. Each chunk with messages is older than the one
-// before, whose cutoffs apply to it.
+// rankOf returns a chunk's place in the order of importing, and whether its kind is imported. Each chunk with messages is older than the
+// one before, whose cutoffs apply to it.
 func rankOf(chunk *waE2E.HistorySyncNotification) (rank byte, ok bool) {
 	rank, ok = chunkOrder[chunk.GetSyncType()]
 	switch chunk.GetSyncType() {

@@ -133,7 +133,10 @@ func (im *Importer) storeOld(
 	rank, _ := rankOf(chunk)
 	shift := time.Duration(math.MaxUint8-rank) * time.Microsecond
 
-	imported := im.receiver.NewImport(client, im.isFull())
+	imported := im.receiver.NewImport(client)
+	imported.IsFull = im.isFull()
+	imported.UnlinkedAt = im.unlinkedAt()
+
 	for _, m := range old.oldestFirst() {
 		m.event.Info.Timestamp = m.event.Info.Timestamp.Add(shift)
 		isShown, err := imported.Add(ctx, m.event, m.event.Info.Timestamp)

@@ -23,15 +23,19 @@ const (
 type Import struct {
 	receiver *Receiver
 	client   *whatsmeow.Client
-	isFull   bool // see payload.Message.FullHistory
+
+	// IsFull marks the messages with payload.Message.FullHistory, which most webhooks skip. Those that were written since UnlinkedAt aren't
+	// marked, because their senders still wait for an answer.
+	IsFull     bool
+	UnlinkedAt time.Time
 
 	batch []account.Incoming
 	bytes int
 }
 
 // NewImport returns an Import. Call Flush after the last message.
-func (rc *Receiver) NewImport(client *whatsmeow.Client, isFull bool) *Import {
-	return &Import{receiver: rc, client: client, isFull: isFull}
+func (rc *Receiver) NewImport(client *whatsmeow.Client) *Import {
+	return &Import{receiver: rc, client: client}
 }
 
 // Add adds a message, and reports whether its chat shows it as one. at becomes the event's time, which places it in that chat. Duplicates
@@ -79,7 +83,7 @@ func (im *Import) Add(ctx context.Context, m *events.Message, at time.Time) (isS
 func (im *Import) newPayload(info *types.MessageInfo, people payload.People) payload.Message {
 	p := payload.NewMessage(info, people, true)
 	p.History = true
-	p.FullHistory = im.isFull
+	p.FullHistory = im.IsFull && (im.UnlinkedAt.IsZero() || info.Timestamp.Before(im.UnlinkedAt.Truncate(time.Second)))
 	return p
 }
 
