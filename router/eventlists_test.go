@@ -72,6 +72,7 @@ var n8nLabels = map[string]string{
 	account.EventLabelUpdate:      "Label Updated",
 	account.EventChatLabel:        "Chat Label Changed",
 	account.EventContactUpdate:    "Contact Updated",
+	account.EventNeedsPerson:      "Chat Needs a Person",
 	account.EventChatHistory:      "Chat History Received",
 	account.EventStoryViewed:      "Status Update Viewed",
 }

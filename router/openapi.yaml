@@ -144,6 +144,7 @@ paths:
                   stuck_outboxes: {total: 0, items: []}
                   paused_outboxes: {total: 0, items: []}
                   expiring_batches: {total: 0, items: []}
+                  waiting_chats: {total: 0, items: []}
                   failed_messages: {total: 1, items: [{cliente_id: 51, label: "Shop", failed: 1, last_error_code: "NOT_ON_WHATSAPP"}]}
                   failing_webhooks: {total: 0, items: []}
                   missed_events: {total: 0, items: []}
@@ -1961,7 +1962,8 @@ paths:
       tags: [chats]
       summary: Hand a chat back to the bot
       description: |-
-        Ends the chat's pause. The account doesn't have to be connected. This request is safe to repeat.
+        Ends the chat's pause and its call for a person, and restarts the count of its turns. The account doesn't have to be connected.
+        This request is safe to repeat.
 
         Required scope: `send`.
       parameters:
@@ -4117,6 +4119,10 @@ paths:
           in: query
           description: "`true` returns only the chats with unread messages."
           schema: {type: boolean, default: false}
+        - name: needs_person
+          in: query
+          description: "`true` returns only the chats that need a person."
+          schema: {type: boolean, default: false}
         - {$ref: "#/components/parameters/PageLimit"}
         - {$ref: "#/components/parameters/LogCursor"}
       responses:
@@ -4733,7 +4739,7 @@ paths:
             type: string
             default: "*"
             # generated: event names
-            pattern: "^(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|session[.]phone|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*])(,(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|session[.]phone|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*]))*$"
+            pattern: "^(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|session[.]phone|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]needs_person|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*])(,(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|session[.]phone|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]needs_person|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*]))*$"
             # end: event names
       responses:
         "200":
@@ -6555,6 +6561,9 @@ components:
         pause_bot_minutes:
           type: integer
           description: How long a message from the phone, or with `by_person`, pauses the bot in its private chat. `0` means never.
+        bot_turns_per_hour:
+          type: integer
+          description: How often a bot may answer in one chat within an hour before the chat needs a person. `0` means no limit.
     AccountState:
       type: string
       description: An account's connection state. Only `READY` can send messages.
@@ -6682,11 +6691,17 @@ components:
       type: object
       additionalProperties: false
       required: [minutes]
-      properties: {minutes: {type: integer, minimum: 1, maximum: 43200}}
+      properties:
+        minutes: {type: integer, minimum: 1, maximum: 43200}
+        needs_person:
+          type: boolean
+          description: Whether to mark the chat until a person writes or hands it back. `false` doesn't remove an earlier mark.
     BotPause:
       type: object
       required: [bot_paused_until]
-      properties: {bot_paused_until: {type: string, format: date-time}}
+      properties:
+        bot_paused_until: {type: string, format: date-time}
+        needs_person_since: {type: string, format: date-time, description: Present only while the chat needs a person.}
     ChatwootEvent: {type: object, description: An event in Chatwoot's format.}
     ChatwootReceipt:
       type: object
@@ -6742,6 +6757,7 @@ components:
           description: Present only if the last message belongs to a number that the account was linked to before. That number, in digits.
         last_message: {$ref: "#/components/schemas/ChatMessage"}
         bot_paused_until: {type: string, format: date-time, description: Present only while the bot is paused. The end of the pause.}
+        needs_person_since: {type: string, format: date-time, description: Present only while the chat needs a person.}
         unread:
           type: integer
           description: >-
@@ -6762,6 +6778,7 @@ components:
         disappearing_seconds: {type: integer, description: The timer for disappearing messages. `0` means off or unknown.}
         labels: {type: array, items: {$ref: "#/components/schemas/Label"}}
         bot_paused_until: {type: string, format: date-time, description: Present only while the bot is paused. The end of the pause.}
+        needs_person_since: {type: string, format: date-time, description: Present only while the chat needs a person.}
     UpdateChatRequest:
       type: object
       additionalProperties: false
@@ -7151,6 +7168,7 @@ components:
           $ref: "#/components/schemas/OutboxProblems"
           description: Batches whose items will probably expire within 24 hours, or within 6 if they are paused or the account is offline.
         failed_messages: {$ref: "#/components/schemas/AccountFailureList"}
+        waiting_chats: {$ref: "#/components/schemas/WaitingChatsList"}
         failing_webhooks:
           description: Null if the key lacks the `webhooks` scope.
           anyOf: [{$ref: "#/components/schemas/WebhookProblems"}, {type: "null"}]
@@ -7194,6 +7212,21 @@ components:
         label: {type: [string, "null"], description: The account's label.}
         failed: {type: integer, description: "Sends that failed, and outbox items that failed or expired."}
         last_error_code: {type: [string, "null"], description: "The code of the last failure, if it is known."}
+    WaitingChatsList:
+      type: object
+      description: The accounts with chats that need a person, the longest wait first.
+      required: [total, items]
+      properties:
+        total: {type: integer, description: The number of such accounts.}
+        items: {type: array, description: The first of them., items: {$ref: "#/components/schemas/WaitingChats"}}
+    WaitingChats:
+      type: object
+      required: [cliente_id, label, chats, since]
+      properties:
+        cliente_id: {type: integer, format: int64, description: The account's ID.}
+        label: {type: [string, "null"], description: The account's label.}
+        chats: {type: integer, description: The number of chats that need a person.}
+        since: {type: string, format: date-time, description: The oldest `needs_person_since` among them.}
     WebhookProblems:
       type: object
       description: Webhooks that are failing, or that a 410 has disabled.
@@ -7752,7 +7785,7 @@ components:
             - `OUTBOX_FULL` (429): The account has 100,000 queued items, 256 MB of queued files, or half its storage queued
             - `NEW_CHAT_LIMIT` (429): The message would start a chat beyond the setting `new_chats_per_day`
             - `RECIPIENT_OPTED_OUT` (403): The recipient is on the account's opt-out list
-            - `BOT_PAUSED` (409): The message has `unless_bot_paused`, and a person has taken over the chat
+            - `BOT_PAUSED` (409): The request has `unless_bot_paused`, and the chat is paused or has reached `bot_turns_per_hour`
             - `ACCOUNT_STORAGE_FULL` (429): The account's undelivered events and queued items have reached `--account-storage`
             - `INVALID_WEBHOOK` (400): A webhook field has an invalid value
             - `WEBHOOK_NOT_VERIFIED` (400): The endpoint didn't echo the challenge for a new `verify_token`; `message` has its response
@@ -7780,7 +7813,7 @@ components:
       type: string
       description: An event name, or `*` for the default set. Later releases add names.
       # generated: event name
-      pattern: "^(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|session[.]phone|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*])$"
+      pattern: "^(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|session[.]phone|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]needs_person|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*])$"
       # end: event name
     FileData:
       type: object
@@ -8992,6 +9025,9 @@ components:
           description: How long the node renews the indicator, unless the account writes in the chat first. Not with `paused`.
           minimum: 0
           maximum: 120
+        unless_bot_paused:
+          type: boolean
+          description: Whether to show nothing, and respond with `BOT_PAUSED` or `RECIPIENT_OPTED_OUT`, if a send with this field would.
     Subgroup:
       type: object
       required: [id, subject, size, is_announcement_group]
@@ -9111,6 +9147,11 @@ components:
           description: How long a message from the phone, or with `by_person`, pauses the bot in its private chat. `0` means never.
           minimum: 0
           maximum: 43200
+        bot_turns_per_hour:
+          type: [integer, "null"]
+          description: How often a bot may answer in one chat within an hour before the chat needs a person. `0` means no limit.
+          minimum: 0
+          maximum: 1000
     UpdateWebhookRequest:
       type: object
       additionalProperties: false
@@ -9322,6 +9363,7 @@ components:
         - {$ref: "#/components/schemas/GroupJoinRequestEvent"}
         - {$ref: "#/components/schemas/CallReceivedEvent"}
         - {$ref: "#/components/schemas/CallEndedEvent"}
+        - {$ref: "#/components/schemas/ChatNeedsPersonEvent"}
         - {$ref: "#/components/schemas/ChatUpdateEvent"}
         - {$ref: "#/components/schemas/ChatClearedEvent"}
         - {$ref: "#/components/schemas/ChatDeletedEvent"}
@@ -9366,6 +9408,7 @@ components:
           group.join_request: "#/components/schemas/GroupJoinRequestEvent"
           call.received: "#/components/schemas/CallReceivedEvent"
           call.ended: "#/components/schemas/CallEndedEvent"
+          chat.needs_person: "#/components/schemas/ChatNeedsPersonEvent"
           chat.update: "#/components/schemas/ChatUpdateEvent"
           chat.cleared: "#/components/schemas/ChatClearedEvent"
           chat.deleted: "#/components/schemas/ChatDeletedEvent"
@@ -10301,6 +10344,31 @@ components:
             lid: "584620776544395@lid"
             source: "api"
             keyword: null
+    ChatNeedsPersonEvent:
+      description: >-
+        A bot called for a person, or exceeded `bot_turns_per_hour`. The chat has no further such event until a person has written in it or
+        handed it back. Subscribe to this event by name.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: chat.needs_person}
+            payload: {$ref: "#/components/schemas/ChatNeedsPersonPayload"}
+      examples:
+        - id: "evt_01mavq2c8h5tw7n3e9rk6b1zfd"
+          event: "chat.needs_person"
+          timestamp: "2026-12-27T12:16:42.310Z"
+          cliente_id: 51
+          sequence: 36
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            chat: "5491100000002@s.whatsapp.net"
+            phone: "5491100000002"
+            lid: "584620776544395@lid"
+            reason: "requested"
     ChatUpdateEvent:
       description: >-
         A chat's settings were changed, on the phone or through the API. Each event has one of the four settings, and may repeat the value
@@ -10558,6 +10626,7 @@ components:
                   - group.join_request
                   - call.received
                   - call.ended
+                  - chat.needs_person
                   - chat.update
                   - chat.cleared
                   - chat.deleted
@@ -11107,6 +11176,15 @@ components:
         lid: {type: [string, "null"], description: "The person's LID, or `null` if it is unknown."}
         source: {$ref: "#/components/schemas/OptOutSource", description: Whether the person's message or your request changed the list.}
         keyword: {type: [string, "null"], description: "The text of the person's message, or `null` if `source` is `api`."}
+    ChatNeedsPersonPayload:
+      description: The payload of `chat.needs_person`.
+      type: object
+      required: [chat, phone, lid, reason]
+      properties:
+        chat: {type: string, description: "The chat's JID: the other person, or the group."}
+        phone: {type: [string, "null"], description: "The person's number, or `null` for a group or if it is hidden."}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` for a group or if it is unknown."}
+        reason: {type: string, enum: [requested, turn_limit], description: Whether a request or the limit on turns paused the bot.}
     ChatUpdatePayload:
       description: The payload of `chat.update`.
       type: object

@@ -78,8 +78,9 @@ func TestEveryRouteHasSendingRules(t *testing.T) {
 }
 
 func TestSendingRulesAreDocumented(t *testing.T) {
-	shown := []sendrules.Rule{sendrules.OptOuts, sendrules.NewChats, sendrules.Pace, sendrules.Storage}
-	table := fmt.Sprintf("| Request | %s | %s | %s | %s | Why not |\n|---|---|---|---|---|---|\n", shown[0], shown[1], shown[2], shown[3])
+	shown := []sendrules.Rule{sendrules.OptOuts, sendrules.NewChats, sendrules.Pace, sendrules.Storage, sendrules.BotPause}
+	table := fmt.Sprintf("| Request | %s | %s | %s | %s | %s | Why not |\n|---|---|---|---|---|---|---|\n",
+		shown[0], shown[1], shown[2], shown[3], shown[4])
 	for _, kind := range sendrules.Kinds {
 		table += "| " + kind.Name + " |"
 		for _, rule := range shown {

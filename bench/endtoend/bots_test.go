@@ -151,15 +151,19 @@ func TestBotOptionsRejectMistakes(t *testing.T) {
 		body["url"] = url
 		f.call("POST", "/webhooks", body, http.StatusBadRequest, nil)
 	}
-	for _, body := range []object{{}, {"minutes": 0}, {"minutes": 43201}, {"minutes": "soon"}, {"hours": 1}} {
+	for _, body := range []object{{}, {"minutes": 0}, {"minutes": 43201}, {"minutes": "soon"}, {"hours": 1}, {"minutes": 1, "needs_person": "maybe"}} {
 		f.wantError("PUT", chat+"/bot-pause", body, http.StatusBadRequest, "INVALID_REQUEST")
 	}
 	f.wantError("PUT", "/chats/nobody/bot-pause", object{"minutes": 1}, http.StatusBadRequest, "INVALID_RECIPIENT")
-	for _, body := range []object{{"state": "typing", "seconds": 121}, {"state": "paused", "seconds": 5}} {
+	for _, body := range []object{
+		{"state": "typing", "seconds": 121}, {"state": "paused", "seconds": 5}, {"state": "typing", "unless_bot_paused": "maybe"},
+	} {
 		f.wantError("POST", chat+"/typing", body, http.StatusBadRequest, "INVALID_REQUEST")
 	}
 	f.wantError("POST", "/outbox", textTo(f.ana, "Hi", asBot()), http.StatusBadRequest, "INVALID_REQUEST")
 	f.wantError("PATCH", "/session/settings", object{"pause_bot_minutes": -1}, http.StatusBadRequest, "INVALID_SETTING")
+	f.wantError("PATCH", "/session/settings", object{"bot_turns_per_hour": 1001}, http.StatusBadRequest, "INVALID_SETTING")
+	f.wantError("GET", "/chats?needs_person=maybe", nil, http.StatusBadRequest, "INVALID_REQUEST")
 
 	var webhook cluster.Webhook
 	created := f.call("POST", "/webhooks", object{"url": url, "burst": object{}, "paused": true}, http.StatusCreated, &webhook)

@@ -38,11 +38,14 @@ func TestChatKeyReadsNothingOfOtherChats(t *testing.T) {
 	f.wantRejected("POST", "/contacts/check", object{"numbers": []string{f.ana, f.eva}})
 
 	// The operator's response proves that there is something to reveal.
+	for _, chat := range []string{f.ana, f.eva} {
+		f.asOperator("PUT", "/chats/"+chat+"/bot-pause", object{"minutes": 1, "needs_person": true})
+	}
 	f.asOperator("PUT", "/opt-outs/"+f.eva, nil)
 	f.asOperator("POST", "/outbox", object{"to": f.closedGroup, "message": secretWord, "send_at": tomorrow()})
 	for _, path := range []string{
 		"/chats", "/chats?unread=true", "/chats?q=Eva", "/chats?q=" + lidOf(f.eva), "/chats?q=" + f.closedGroup,
-		"/contacts", "/contacts?q=Eva",
+		"/chats?needs_person=true", "/contacts", "/contacts?q=Eva",
 		"/groups", "/groups?refresh=true", "/lids", "/lids?phone=" + f.eva, "/opt-outs", "/outbox", "/messages?q=parcel",
 		"/messages/" + f.evaText + "?chat=",
 		"/messages/" + f.evaPicture + "/media?chat=", "/messages/" + f.groupPicture + "/media?sender=" + f.ana,
@@ -54,6 +57,7 @@ func TestChatKeyReadsNothingOfOtherChats(t *testing.T) {
 			f.call(n, "GET", path, nil)
 		}
 	}
+	f.want(200, "GET", "/chats?needs_person=true", nil, `"needs_person_since"`)
 	f.want(200, "GET", "/chats?q="+f.closedGroup, nil, `"chats":[]`)
 	f.want(200, "GET", "/messages?q="+secretWord, nil, `"messages":[]`)
 	for _, path := range []string{"/blocklist", "/overview", "/session/limits", "/sessions", "/session", "/status", "/51/phone_numbers"} {

@@ -78,9 +78,13 @@ func (f *fixture) eventIDs(node *cluster.Node, c ownership.Cliente, events int) 
 }
 
 // streamEvents calls do for each event of an account, starting with the first, until do returns false.
-func (f *fixture) streamEvents(node *cluster.Node, c ownership.Cliente, do func(e *envelope) bool) {
+func (f *fixture) streamEvents(node *cluster.Node, c ownership.Cliente, do func(e *envelope) bool, moreTypes ...string) {
 	f.t.Helper()
-	request, err := http.NewRequestWithContext(waitCtx(f.t), http.MethodGet, node.URL()+"/events", nil)
+	url := node.URL() + "/events"
+	if moreTypes != nil {
+		url += "?types=*," + strings.Join(moreTypes, ",")
+	}
+	request, err := http.NewRequestWithContext(waitCtx(f.t), http.MethodGet, url, nil)
 	f.must(err)
 	request.Header.Set("X-Cliente-Id", c.String())
 	request.Header.Set("Last-Event-ID", "0")

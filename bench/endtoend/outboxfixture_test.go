@@ -311,7 +311,7 @@ func (f *outboxFixture) eventsSoFar(name string) (events []envelope) {
 			events = append(events, *e)
 		}
 		return e.Payload["id"] != last
-	})
+	}, name)
 	return events
 }
 

@@ -24,6 +24,10 @@ var ruleChecks = map[sendrules.Rule]struct {
 		f.set(settings{"new_chats_per_day": 1})
 		f.create("/send", textTo(f.addPhone("Eva"), "the only new chat"))
 	}, isRejected},
+	sendrules.BotPause: {func(f *ruleFixture) {
+		f.callPerson(f.ana)
+		f.callPerson(f.group)
+	}, isRejected},
 	sendrules.Idempotency: {nil, func(f *ruleFixture, probe ruleProbe) bool {
 		f.mustPass(probe)
 		return f.mustPass(probe)
@@ -59,6 +63,7 @@ func TestSendingRules(t *testing.T) {
 	for i, rule := range rules {
 		t.Run(string(rule), func(t *testing.T) {
 			f := newRuleFixture(&fixture{Cluster: node.Cluster, t: t, accounts: node.accounts[i : i+1]})
+			f.isBot = rule == sendrules.BotPause
 			probes := make(map[*sendrules.Kind]map[string]ruleProbe)
 			for _, kind := range sendrules.Kinds {
 				probes[kind] = f.probes(kind)
@@ -70,7 +75,8 @@ func TestSendingRules(t *testing.T) {
 			}
 			for _, kind := range sendrules.Kinds {
 				for _, route := range slices.Sorted(maps.Keys(probes[kind])) {
-					if got := check.applies(f, probes[kind][route]); got != kind.Obeys(rule) {
+					want := kind.Obeys(rule) && (!f.isBot || slices.Contains(botRoutes, route))
+					if got := check.applies(f, probes[kind][route]); got != want {
 						t.Errorf("%s, %s: the rule applies: got %v, want %v", kind.Name, route, got, !got)
 					}
 				}

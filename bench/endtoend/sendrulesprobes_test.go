@@ -5,8 +5,10 @@ import (
 	"cmp"
 	"crypto/rand"
 	"fmt"
+	"maps"
 	"net/http"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -24,7 +26,11 @@ type ruleFixture struct {
 	*outboxFixture
 	group   string
 	channel string
+	isBot   bool // requests to botRoutes have unless_bot_paused
 }
+
+// botRoutes accept unless_bot_paused.
+var botRoutes = []string{"POST /send", "POST /chats/{chat}/typing"}
 
 // probes prepares a probe for each route of a kind, by route.
 func (f *ruleFixture) probes(kind *sendrules.Kind) map[string]ruleProbe {
@@ -37,6 +43,9 @@ func (f *ruleFixture) probes(kind *sendrules.Kind) map[string]ruleProbe {
 	for _, route := range kind.Routes {
 		method, _, _ := strings.Cut(route, " ")
 		path, body := f.requestFor(kind, route)
+		if f.isBot && slices.Contains(botRoutes, route) {
+			maps.Copy(body.(object), asBot())
+		}
 		request := keyedRequest{rand.Text(), method, path, body}
 		probes[route] = func() (bool, bool) { return f.try(request) }
 	}

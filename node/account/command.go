@@ -64,6 +64,8 @@ type (
 		Chat     string
 		State    Typing
 		Duration time.Duration
+		// UnlessBotPaused makes the command fail with ErrBotPaused or ErrOptedOut if a bot's message would.
+		UnlessBotPaused bool
 	}
 	// CheckNumbers looks up phone numbers and sets Contacts to the results, in the same order. Country applies to
 	// numbers without a country code, and is two capital letters or empty. It fails with ErrInvalidCountry, a

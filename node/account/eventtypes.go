@@ -27,6 +27,7 @@ const (
 	EventCallEnded        = "call.ended"
 	EventPresence         = "chat.presence"
 	EventChatHistory      = "chat.history"
+	EventNeedsPerson      = "chat.needs_person"
 	EventChannelMessage   = "channel.message"
 	EventOutboxFailed     = "outbox.failed"
 	EventOptedOut         = "contact.opted_out"
@@ -117,6 +118,7 @@ var EventTypes = []EventType{
 	{Name: EventGroupJoinRequest, Wildcard: Streams | Webhooks, Description: "A request to join a group was made or revoked"},
 	{Name: EventCall, Wildcard: Streams | Webhooks, Description: "Someone is calling the account"},
 	{Name: EventCallEnded, Wildcard: Streams | Webhooks, Description: "An incoming call stopped ringing"},
+	{Name: EventNeedsPerson, Description: "A bot called for a person, or exceeded its limit of turns in a chat"},
 	{Name: EventChatUpdate, Description: "A chat was archived, pinned, muted or marked as unread, or the reverse"},
 	{Name: EventChatCleared, Description: "A chat's messages were deleted on the account's devices"},
 	{Name: EventChatDeleted, Description: "A chat was deleted on the account's devices"},

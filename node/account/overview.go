@@ -38,6 +38,7 @@ type Overview struct {
 	FailingWebhooks, MissedEvents                Sample[Webhook]
 
 	OfflinePhones Sample[Problem]
+	WaitingChats  Sample[Problem]
 
 	PausedOutboxes, ExpiringBatches Sample[OutboxProblem]
 	FailedMessages                  Sample[Failures]
@@ -69,7 +70,7 @@ type Problem struct {
 	Label   string
 	Reason  string    // empty if there is nothing to add
 	Since   time.Time // zero if unknown
-	Waiting int       // unfinished items of a stuck outbox
+	Waiting int       // unfinished items of a stuck outbox, or chats that need a person
 }
 
 // maxSampleItems is the largest limit that a request may have.

@@ -34,6 +34,8 @@ type Settings struct {
 
 	// PauseBotMinutes is how long a bot stays paused in a private chat after a person has written there for the account.
 	PauseBotMinutes int `json:"pause_bot_minutes,omitempty"`
+	// BotTurnsPerHour limits how often a bot may answer in one chat. With 0, there is no limit.
+	BotTurnsPerHour int `json:"bot_turns_per_hour,omitempty"`
 
 	Rules SendingRules `json:"sending_rules,omitzero"`
 
@@ -116,6 +118,9 @@ func (s *Settings) Check() error {
 	}
 	if s.PauseBotMinutes < 0 || s.PauseBotMinutes > MaxBotPauseMinutes {
 		return fmt.Errorf("%w: pause_bot_minutes must be between 0 and %d", ErrInvalidSetting, MaxBotPauseMinutes)
+	}
+	if s.BotTurnsPerHour < 0 || s.BotTurnsPerHour > maxBotTurns {
+		return fmt.Errorf("%w: bot_turns_per_hour must be between 0 and %d", ErrInvalidSetting, maxBotTurns)
 	}
 	if err := s.Rules.check(); err != nil {
 		return err

@@ -243,7 +243,7 @@ var (
 	RecipientOptedOut = add("RECIPIENT_OPTED_OUT", 403, "Nothing was sent because the recipient has opted out; see GET /opt-outs",
 		"The recipient is on the account's opt-out list")
 	BotPaused = add("BOT_PAUSED", 409, "Nothing was sent because the bot is paused in this chat",
-		"The message has `unless_bot_paused`, and a person has taken over the chat")
+		"The request has `unless_bot_paused`, and the chat is paused or has reached `bot_turns_per_hour`")
 	AccountStorageFull = add("ACCOUNT_STORAGE_FULL", 429,
 		"The account's storage is full of undelivered events or outbox items. Resume, fix or delete the webhook that is behind, "+
 			"which may be a webhook for all accounts, or cancel outbox items. Importing older messages needs usage below 90% of the limit.",

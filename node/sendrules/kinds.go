@@ -5,6 +5,7 @@ var Kinds = []*Kind{PrivateMessage, GroupMessage, Deletion, OptOutReply, Channel
 
 var (
 	notAudited  = Exemption{[]Rule{Audit}, "The audit log records administration, and not conversations."}
+	notAnAnswer = Exemption{[]Rule{BotPause}, "It doesn't answer a chat."}
 	notAMessage = Exemption{[]Rule{Pace, Storage, Metrics}, "No message is sent."}
 )
 
@@ -31,39 +32,43 @@ var (
 	Deletion = &Kind{
 		Name:   "Deleting a message or status",
 		Routes: []string{"DELETE /messages/{id}", "DELETE /stories/{id}"},
-		Exempt: []Exemption{{[]Rule{OptOuts, NewChats, Storage}, "Taking something back must always be possible."}},
+		Exempt: []Exemption{{[]Rule{OptOuts, NewChats, Storage, BotPause}, "Taking something back must always be possible."}},
 	}
 	OptOutReply = &Kind{
 		Name:   "Confirming an opt-out",
-		Exempt: []Exemption{{[]Rule{OptOuts, NewChats, Storage}, "The person has just asked for it."}, notAudited},
+		Exempt: []Exemption{{[]Rule{OptOuts, NewChats, Storage, BotPause}, "The person has just asked for it."}, notAudited},
 	}
 	ChannelPost = &Kind{
 		Name:   "Post or reaction in a channel",
 		Routes: []string{"POST /send", "POST /messages/{id}/reaction"},
-		Exempt: []Exemption{{[]Rule{OptOuts, NewChats}, "Followers are anonymous, and have subscribed."}, notAudited},
+		Exempt: []Exemption{{[]Rule{OptOuts, NewChats}, "Followers are anonymous, and have subscribed."}, notAnAnswer, notAudited},
 	}
 	Status = &Kind{
 		Name:   "Status",
 		Routes: []string{"POST /stories"},
-		Exempt: []Exemption{{[]Rule{NewChats}, "Statuses go only to saved contacts, and have their own daily limit."}, notAudited},
+		Exempt: []Exemption{
+			{[]Rule{NewChats}, "Statuses go only to saved contacts, and have their own daily limit."}, notAnAnswer, notAudited,
+		},
 	}
 	GroupAdd = &Kind{
 		Name:   "Adding people to a group",
 		Routes: []string{"POST /groups", "POST /groups/{id}/participants"},
-		Exempt: []Exemption{notAMessage, notAudited},
+		Exempt: []Exemption{notAMessage, notAnAnswer, notAudited},
 	}
 	GroupChange = &Kind{
 		Name:   "Changing a group's settings or picture",
 		Routes: []string{"PATCH /groups/{id}", "PUT /groups/{id}/picture", "DELETE /groups/{id}/picture"},
 		Exempt: []Exemption{
-			{[]Rule{OptOuts, NewChats}, "Only members see it."}, {[]Rule{Idempotency}, "Repeating it is harmless."}, notAMessage, notAudited,
+			{[]Rule{OptOuts, NewChats}, "Only members see it."}, {[]Rule{Idempotency}, "Repeating it is harmless."},
+			notAMessage, notAnAnswer, notAudited,
 		},
 	}
 	Signal = &Kind{
 		Name:   "Read receipt or typing indicator",
 		Routes: []string{"POST /chats/{chat}/read", "POST /chats/{chat}/typing"},
 		Exempt: []Exemption{
-			{[]Rule{OptOuts, NewChats}, "It causes no notification."}, {[]Rule{Idempotency}, "Repeating it is harmless."}, notAMessage, notAudited,
+			{[]Rule{OptOuts, NewChats}, "It causes no notification. Typing with `unless_bot_paused` does obey opt-outs."},
+			{[]Rule{Idempotency}, "Repeating it is harmless."}, notAMessage, notAudited,
 		},
 	}
 )

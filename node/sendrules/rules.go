@@ -15,13 +15,14 @@ const (
 	NewChats    Rule = "New chats"   // a stranger counts against new_chats_per_day
 	Pace        Rule = "Pace"        // the request takes a turn under send_pace_ms
 	Storage     Rule = "Storage"     // an account at its storage limit is rejected
+	BotPause    Rule = "Bot pause"   // a request with unless_bot_paused is rejected in a paused chat, and beyond bot_turns_per_hour
 	Idempotency Rule = "Idempotency" // a retry with the same key is replayed
 	Metrics     Rule = "Metrics"     // the outcome is counted in sends_total
 	Audit       Rule = "Audit"       // the request is recorded in the audit log
 )
 
 // Rules lists all rules.
-var Rules = []Rule{OptOuts, NewChats, Pace, Storage, Idempotency, Metrics, Audit}
+var Rules = []Rule{OptOuts, NewChats, Pace, Storage, BotPause, Idempotency, Metrics, Audit}
 
 // Kind is a row of the table: requests to which the same rules apply.
 type Kind struct {

@@ -2,7 +2,6 @@ package session
 
 import (
 	"context"
-	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/address"
@@ -17,12 +16,17 @@ var botHandlers = []handler{
 		if err != nil {
 			return err
 		}
-		return s.botPauses.Set(ctx, chat, c.Until)
+
+		if c.Until.IsZero() {
+			return s.botPauses.HandBack(ctx, chat)
+		}
+		c.Pause, err = s.botPauses.Pause(ctx, chat, c.Until, c.NeedsPerson)
+		return err
 	}),
 	on(usesSettings, func(ctx context.Context, s *Session, c *account.ReadBotPause) error {
 		chat, err := address.Parse(c.Chat)
 		if err == nil {
-			c.Until, err = s.botPauses.End(ctx, chat, time.Now())
+			c.Pause, err = s.botPauses.Get(ctx, chat)
 		}
 		return err
 	}),

@@ -32,6 +32,7 @@ func (acct *fakeAccount) EventsWithID(_ context.Context, id string, _ ...string)
 }
 
 func (acct *fakeAccount) RecentMessages(_ context.Context, age time.Duration, _ ...string) ([]account.Event, error) {
+	acct.update(func() { acct.ruleQueries++ })
 	return acct.matching(func(e account.Event) bool {
 		return (e.Name == account.EventMessage || e.Name == account.EventSent) && time.Since(e.At) < age
 	})

@@ -101,7 +101,7 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 	s.recipients = resolve.NewRecipients(c, stores.Forms, e.numbers, s.limits.Pause)
 	s.newChats = newchat.NewGate(c, stores.NewChats, s.limits, s.recipients)
 	s.optOuts = optout.NewList(c, stores.OptOuts, stores.Events)
-	s.botPauses = botpause.NewList(c, stores.BotPauses)
+	s.botPauses = botpause.NewList(c, stores.BotPauses, stores.Events)
 	s.subjects = resolve.NewSubjects(c, stores.Chats)
 	s.rosters = resolve.NewRosters(c, timers, s.subjects)
 	s.media = media.New(c, stores.Files, e.media)

@@ -137,7 +137,7 @@ func storeMoreAboutEva(t *testing.T, s *store.Store, a *store.Account, device *w
 	putOptOut(t, a, evaByPhone, account.OptOutByAPI)
 	bridge := account.Webhook{ID: "wh_bridge", Cliente: 5, Format: account.FormatChatwoot}
 	storetest.Must(t, errors.Join(
-		a.BotPauses.SetBotPause(ctx, evaByPhone, time.Now().Add(time.Hour)),
+		a.BotPauses.SetBotPause(ctx, evaByPhone, account.BotPause{End: time.Now().Add(time.Hour), NeedsPersonSince: time.Now()}),
 		s.Webhooks.PutWebhook(ctx, bridge, account.StartPoint{}),
 		s.Bridges.PutContact(ctx, &bridge, account.ChatwootContact{SourceID: "source", Chat: storetest.Eva.PN.String(), LID: eva}),
 		s.Bridges.PutMessage(ctx, &bridge, account.ChatwootMessage{Key: "evt_1", Chat: eva}),

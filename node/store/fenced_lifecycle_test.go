@@ -76,7 +76,7 @@ var otherMethods = map[string][]string{
 	"Settings": {
 		"Settings", "ReadSettings", "ReadLocked", "BeginRead", "EndRead", "Restore", "MayHaveOptOuts", "MarkOptOuts", "MarkBotPauses",
 	},
-	"BotPauses": {"BotPauseEnd"},
+	"BotPauses": {"BotPause", "Addresses"},
 	"Messages": {
 		"Messages", "EventsWithID", "Changes", "RecentMessages", "Acks", "Choices", "RingingCall", "EventAt", "LastMessage", "OldestMessages",
 		"Placeholder",

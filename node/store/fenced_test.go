@@ -146,7 +146,7 @@ func accountWrites(a *store.Account, device *wastore.Device) map[string]func(ctx
 			return a.Chats.MarkRead(ctx, account.ReadMark{Chat: []string{them.String()}, Until: time.Now()})
 		},
 		"SetBotPause": func(ctx context.Context) error {
-			return a.BotPauses.SetBotPause(ctx, []string{them.String()}, time.Now())
+			return a.BotPauses.SetBotPause(ctx, []string{them.String()}, account.BotPause{End: time.Now()})
 		},
 		"MarkAllRead": a.Chats.MarkAllRead,
 		"PutSubjects": func(ctx context.Context) error { return a.Chats.PutSubjects(ctx, map[string]string{"1@g.us": "late"}) },

@@ -15,12 +15,12 @@ func TestOnlyAnotherNumberEndsBotPauses(t *testing.T) {
 		ctx := storetest.Context(t)
 		a, _, _ := storetest.PairedAccount(t, s, 5, 10, firstNumber)
 		ana := []string{storetest.AnaLID}
-		storetest.Must(t, a.BotPauses.SetBotPause(ctx, ana, time.Now().Add(time.Hour)))
+		storetest.Must(t, a.BotPauses.SetBotPause(ctx, ana, account.BotPause{End: time.Now().Add(time.Hour)}))
 
 		for _, number := range []string{firstNumber, secondNumber} {
 			a = relink(t, s, a, number)
-			if end, err := a.BotPauses.BotPauseEnd(ctx, ana); err != nil || end.IsZero() != (number == secondNumber) {
-				t.Errorf("after linking %s: the pause ends at %v, %v", number, end, err)
+			if pause, err := a.BotPauses.BotPause(ctx, ana); err != nil || pause.End.IsZero() != (number == secondNumber) {
+				t.Errorf("after linking %s: the pause ends at %v, %v", number, pause.End, err)
 			}
 		}
 	})

@@ -77,6 +77,7 @@ type attentionBody struct {
 	Paused   *sampleBody[outboxProblemBody] `json:"paused_outboxes"`
 	Expiring *sampleBody[outboxProblemBody] `json:"expiring_batches"`
 	Failed   *sampleBody[failuresBody]      `json:"failed_messages"`
+	Waiting  *sampleBody[waitingChatsBody]  `json:"waiting_chats"`
 }
 
 type sampleBody[T any] struct {
@@ -130,6 +131,17 @@ type failuresBody struct {
 
 func failuresOf(f account.Failures) failuresBody {
 	return failuresBody{f.Cliente, rest.OrNull(f.Label), f.Count, rest.OrNull(f.LastError)}
+}
+
+type waitingChatsBody struct {
+	Cliente int64   `json:"cliente_id"`
+	Label   *string `json:"label"`
+	Chats   int     `json:"chats"`
+	Since   string  `json:"since"`
+}
+
+func waitingChatsOf(p account.Problem) waitingChatsBody {
+	return waitingChatsBody{p.Cliente, rest.OrNull(p.Label), p.Waiting, rest.Time(p.Since)}
 }
 
 type failingWebhookBody struct {
@@ -191,7 +203,7 @@ func overview(ctx context.Context, req *call.Request, source Overviews) (call.Re
 		Phones:  sampleOf(o.OfflinePhones, limit, problemOf),
 		Offline: sampleOf(o.Offline, limit, problemOf), Outboxes: sampleOf(o.StuckOutboxes, limit, problemOf),
 		Paused: sampleOf(o.PausedOutboxes, limit, outboxProblemOf), Expiring: sampleOf(o.ExpiringBatches, limit, outboxProblemOf),
-		Failed: sampleOf(o.FailedMessages, limit, failuresOf),
+		Failed: sampleOf(o.FailedMessages, limit, failuresOf), Waiting: sampleOf(o.WaitingChats, limit, waitingChatsOf),
 	}}
 	b.Accounts.States = o.States
 	for _, n := range o.States {

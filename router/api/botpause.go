@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"session-manager/node/account"
@@ -27,13 +28,16 @@ func (h *Handler) botPauseRoutes() []call.Action {
 
 // BotPauseStore reads where the bots of any account are paused.
 type BotPauseStore interface {
-	// PauseEnds returns the end of the latest pause in each chat, or the zero time. A chat is given by its JIDs.
-	PauseEnds(ctx context.Context, c ownership.Cliente, chats []address.Chat) ([]time.Time, error)
+	// Pauses returns the pause of each chat. A chat is given by its JIDs.
+	Pauses(ctx context.Context, c ownership.Cliente, chats []address.Chat) ([]account.BotPause, error)
+	// WaitingChats returns all addresses of the chats that need a person. The result is never nil.
+	WaitingChats(ctx context.Context, c ownership.Cliente) ([]string, error)
 }
 
 // PauseBot handles PUT /chats/{chat}/bot-pause.
 func (h *Handler) PauseBot(ctx context.Context, req *call.Request, s account.Session) call.Response {
-	r := ReadFields(req, "minutes")
+	r := ReadFields(req, "minutes", "needs_person")
+	needsPerson := r.Bool("needs_person")
 	minutes := Field[int](&r, "minutes", "a whole number")
 	if minutes < 1 || minutes > account.MaxBotPauseMinutes {
 		r.Fail("minutes must be between 1 and %d", account.MaxBotPauseMinutes)
@@ -42,13 +46,11 @@ func (h *Handler) PauseBot(ctx context.Context, req *call.Request, s account.Ses
 		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
 
-	set := account.SetBotPause{Chat: req.Arg("chat"), Until: time.Now().Add(time.Duration(minutes) * time.Minute)}
+	set := account.SetBotPause{Chat: req.Arg("chat"), Until: time.Now().Add(time.Duration(minutes) * time.Minute), NeedsPerson: needsPerson}
 	if err := s.Do(ctx, &set); err != nil {
 		return rejectStoredChange(req, err)
 	}
-	return WarnIfUnresolved(call.JSON(http.StatusOK, struct {
-		Until string `json:"bot_paused_until"`
-	}{rest.Time(set.Until)}), set.Unresolved)
+	return WarnIfUnresolved(call.JSON(http.StatusOK, ShowBotPause(set.Pause)), set.Unresolved)
 }
 
 // ResumeBot handles DELETE /chats/{chat}/bot-pause.
@@ -60,18 +62,27 @@ func (h *Handler) ResumeBot(ctx context.Context, req *call.Request, s account.Se
 	return WarnIfUnresolved(call.NoContent, set.Unresolved)
 }
 
-// addBotPauses sets BotPausedUntil of the chats in which the bot is paused.
+// addBotPauses sets the BotPause of each chat.
 func (h *Handler) addBotPauses(ctx context.Context, c ownership.Cliente, list []chats.Chat) error {
 	addresses := make([]address.Chat, len(list))
 	for i := range list {
 		addresses[i] = []string{list[i].Chat}
 	}
 
-	ends, err := h.BotPauses().PauseEnds(ctx, c, addresses)
-	for i, end := range ends {
-		if end.After(time.Now()) {
-			list[i].BotPausedUntil = rest.TimeOrNull(end)
-		}
+	pauses, err := h.BotPauses().Pauses(ctx, c, addresses)
+	for i, pause := range pauses {
+		list[i].BotPause = ShowBotPause(pause)
 	}
 	return err
+}
+
+// ShowBotPause converts a pause to the API form.
+func ShowBotPause(p account.BotPause) chats.BotPause {
+	return chats.BotPause{BotPausedUntil: rest.TimeOrNull(p.Until(time.Now())), NeedsPersonSince: rest.TimeOrNull(p.NeedsPersonSince)}
+}
+
+// waitingChats returns the addresses of those of the caller's chats that need a person. The result is never nil.
+func (h *Handler) waitingChats(ctx context.Context, req *call.Request) ([]string, error) {
+	jids, err := h.BotPauses().WaitingChats(ctx, req.Cliente)
+	return slices.DeleteFunc(jids, func(jid string) bool { return !req.AllowsChat(jid) }), err
 }

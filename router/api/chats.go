@@ -19,7 +19,8 @@ import (
 
 func (h *Handler) chatRoutes() []call.Action {
 	return []call.Action{
-		{Name: "chats", Route: "GET /chats", Scope: keys.Read, Query: "q unread limit cursor", Flags: call.Expensive, Local: h.Chats},
+		{Name: "chats", Route: "GET /chats", Scope: keys.Read, Query: "q unread needs_person limit cursor", Flags: call.Expensive,
+			Local: h.Chats},
 		{Name: "chats", Route: "GET /chats/{chat}/messages", Scope: keys.Read, Query: "limit cursor", Flags: call.Expensive, Local: h.Messages},
 		{Name: "chats", Route: "GET /messages/{id}", Scope: keys.Read, Query: "chat", Flags: call.Expensive, Local: h.Message},
 		{Name: "read", Route: "POST /chats/{chat}/read", Scope: keys.Send, Number: 26, Flags: call.HasBody,
@@ -45,9 +46,17 @@ func (h *Handler) Chats(ctx context.Context, req *call.Request) call.Response {
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
 	}
+	needsPerson, err := rest.BoolArg(req, "needs_person")
+	if err != nil {
+		return rest.RejectError(h.Log, req, err)
+	}
+
 	filter.Within = req.Chats
 	return h.readChats(ctx, req, func(r chats.Reader, limit int, indexing bool) (any, error) {
 		set, err := store.Settings(ctx, req.Cliente)
+		if err == nil && needsPerson {
+			filter.Within, err = h.waitingChats(ctx, req)
+		}
 		if err != nil {
 			return nil, err
 		}

@@ -39,6 +39,8 @@ var settingDescriptions = map[string]string{
 	"reply_after_opt_out": "Lets a person [answer](bans.md#answer-a-person-who-has-opted-out) someone who writes again after opting out.",
 	"pause_bot_minutes": "How long a message from the phone, or with `by_person`, [pauses the bot](bot-reference.md#pausing-the-bot) in " +
 		"its private chat, up to 43,200. With 0, no message does.",
+	"bot_turns_per_hour": "How often a bot may [answer in one chat](bot-reference.md#limit-the-bots-turns) within an hour, up to 1,000. " +
+		"With 0, there is no limit.",
 	"keep_active":    "Goes online for five minutes a day, so that the account [stays linked](linking.md#keep-the-account-linked).",
 	"expected_phone": "The [only number](linking.md#allow-only-one-number) that can be linked, from the next link. `null` allows any.",
 	"opt_out_reply":  "A message that is sent once to a person who opts out with a keyword, up to 4,096 characters.",

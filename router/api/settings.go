@@ -63,11 +63,12 @@ func settingsWithWarning(set account.Settings, warning string) call.Response {
 		Label       *string `json:"label"`
 		Previews    bool    `json:"link_previews"`
 		PauseBot    int     `json:"pause_bot_minutes"`
+		BotTurns    int     `json:"bot_turns_per_hour"`
 		linkingBody
 		rulesBody
 		Warning string `json:"warning,omitempty"`
 	}{rest.OrNull(account.RedactProxy(set.Proxy)), rest.OrNull(set.DeviceName), set.RejectCalls, set.RejectCallsText, set.MarkRead,
-		set.SendPace, account.HistoryNone, rest.OrNull(set.Label), set.LinkPreviews, set.PauseBotMinutes,
+		set.SendPace, account.HistoryNone, rest.OrNull(set.Label), set.LinkPreviews, set.PauseBotMinutes, set.BotTurnsPerHour,
 		showLinking(&set), showRules(&set.Rules), warning}
 	if set.History != "" {
 		body.History = set.History
@@ -78,7 +79,8 @@ func settingsWithWarning(set account.Settings, warning string) call.Response {
 // ErrInvalidSettings means that a request to change settings has an unknown field.
 var ErrInvalidSettings = fmt.Errorf("%w: the body is a JSON object of proxy, device_name, reject_calls, reject_calls_text, mark_read, "+
 	"send_pace_ms, history, label, link_previews, outbox_pace_ms, sending_hours, new_chats_per_day, opt_out_keywords, "+
-	"opt_in_keywords, opt_out_reply, reply_after_opt_out, pause_bot_minutes, keep_active, expected_phone", account.ErrInvalidSetting)
+	"opt_in_keywords, opt_out_reply, reply_after_opt_out, pause_bot_minutes, bot_turns_per_hour, keep_active, expected_phone",
+	account.ErrInvalidSetting)
 
 // ParseSettings parses a patch of an account's settings. null restores a default, and absent fields are unchanged.
 // Sending back the masked proxy URL keeps its password.
@@ -95,6 +97,7 @@ func ParseSettings(body []byte) (func(*account.Settings) error, error) {
 			"proxy": &set.Proxy, "device_name": &set.DeviceName, "reject_calls": &set.RejectCalls,
 			"reject_calls_text": &set.RejectCallsText, "mark_read": &set.MarkRead, "send_pace_ms": &set.SendPace, "history": &set.History,
 			"label": &set.Label, "link_previews": &set.LinkPreviews, "pause_bot_minutes": &set.PauseBotMinutes,
+			"bot_turns_per_hour": &set.BotTurnsPerHour,
 		}
 		for name, value := range in {
 			if setRule := ruleSetters[name]; setRule != nil {

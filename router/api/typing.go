@@ -13,9 +13,10 @@ const maxTypingSeconds = 120
 
 // ShowTyping handles POST /chats/{chat}/typing.
 func (h *Handler) ShowTyping(ctx context.Context, req *call.Request, s account.Session) call.Response {
-	r := ReadFields(req, "state", "seconds")
+	r := ReadFields(req, "state", "seconds", "unless_bot_paused")
 	seconds := Field[int](&r, "seconds", "a whole number")
 	show := account.ShowTyping{Chat: req.Arg("chat"), State: account.Typing(r.Text("state")), Duration: time.Duration(seconds) * time.Second}
+	show.UnlessBotPaused = r.Bool("unless_bot_paused")
 
 	switch {
 	case seconds < 0 || seconds > maxTypingSeconds:

@@ -23,8 +23,8 @@ export interface Request {
   retryMs?: number;
   /** An error status that counts as success. */
   acceptStatus?: number;
-  /** An error code that is a result rather than a failure. */
-  acceptCode?: string;
+  /** Error codes that are results rather than failures. */
+  acceptCodes?: string[];
 }
 
 /** The server responds within 25 seconds, unless the request has a file. */
@@ -145,8 +145,8 @@ export class Client {
   }
 }
 
-function isAccepted({ statusCode, body }: IN8nHttpFullResponse, { acceptStatus, acceptCode }: Request): boolean {
-  return statusCode < 300 || statusCode === acceptStatus || (acceptCode !== undefined && parseObject(body)?.code === acceptCode);
+function isAccepted({ statusCode, body }: IN8nHttpFullResponse, { acceptStatus, acceptCodes = [] }: Request): boolean {
+  return statusCode < 300 || statusCode === acceptStatus || acceptCodes.some((code) => parseObject(body)?.code === code);
 }
 
 function isTemporary(outcome: IN8nHttpFullResponse | Error): boolean {

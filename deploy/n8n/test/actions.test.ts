@@ -114,3 +114,20 @@ test('a failed item keeps its fields when the workflow continues', async () => {
   const [[item]] = await new SessionManager().execute.call(context);
   assert.deepEqual(item.json, { order: 7, error: 'UNEXPECTED: no reply is queued' });
 });
+
+test('a bot can check a chat, call for a person, and list the waiting chats', async () => {
+  const typing = action({ resource: 'chat', operation: 'typing', chat: '1@lid', state: 'typing', unlessBotPaused: true });
+  typing.replies = [{ status: 403, body: { code: 'RECIPIENT_OPTED_OUT', message: 'reason' } }];
+  assert.equal((await execute(typing))[0].json.code, 'RECIPIENT_OPTED_OUT');
+  assert.match(String(typing.requests[0].body), /"unless_bot_paused":true/);
+
+  for (const parameters of [
+    { operation: 'pauseBot', chat: '1@lid', minutes: 5, needsPerson: true },
+    { operation: 'getAll', limit: 5, 'filters.needsPerson': true },
+  ]) {
+    const fake = action({ resource: 'chat', ...parameters });
+    fake.replies = [{ status: 200, body: { chats: [], next_cursor: null } }];
+    await execute(fake);
+    assert.match(String(fake.requests[0].body ?? JSON.stringify(fake.requests[0])), /needs_person\W+true/);
+  }
+});

@@ -21,10 +21,16 @@ type Chat struct {
 	Last   json.RawMessage `json:"last_message"`
 	Unread int             `json:"unread"`
 
-	BotPausedUntil *string `json:"bot_paused_until,omitempty"` // Reader leaves it to its caller
+	BotPause // Reader leaves it to its caller
 
 	// PreviousNumber is the number that the account had at the last message, if it is now linked to another one.
 	PreviousNumber string `json:"account_phone,omitempty"`
+}
+
+// BotPause holds the fields of a chat that a person has taken over, or should take over.
+type BotPause struct {
+	BotPausedUntil   *string `json:"bot_paused_until,omitempty"`
+	NeedsPersonSince *string `json:"needs_person_since,omitempty"`
 }
 
 const (

@@ -56,10 +56,11 @@ func (p *Pruner) PruneQuestions(ctx context.Context, age time.Duration, limit in
 	return n, p.db.WrapError(err)
 }
 
-// PruneBotPauses deletes at most limit pauses that ended longer ago than age, and returns how many.
+// PruneBotPauses deletes at most limit pauses that ended longer ago than age, and returns how many. It skips chats that need a person.
 func (p *Pruner) PruneBotPauses(ctx context.Context, age time.Duration, limit int) (int64, error) {
 	n, err := database.RowsAffected(p.db.Exec(ctx, `DELETE FROM bot_pauses WHERE (cliente, chat) IN (
-		SELECT cliente, chat FROM bot_pauses WHERE ends_at < $1::bigint ORDER BY ends_at LIMIT $2) AND ends_at < $1::bigint`,
+		SELECT cliente, chat FROM bot_pauses WHERE ends_at < $1::bigint AND needs_person_since = 0 ORDER BY ends_at LIMIT $2)
+		AND ends_at < $1::bigint AND needs_person_since = 0`,
 		database.Micros(time.Now().Add(-age)), limit))
 	return n, p.db.WrapError(err)
 }

@@ -9,6 +9,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
+	"session-manager/node/events/chats"
 	"session-manager/node/payload"
 	"session-manager/router/api"
 	"session-manager/router/call"
@@ -19,13 +20,13 @@ import (
 // chatBody is the JSON form of a chat's settings.
 type chatBody struct {
 	chatID
-	Archived       bool               `json:"archived"`
-	Pinned         bool               `json:"pinned"`
-	MutedUntil     payload.MutedUntil `json:"muted_until"`
-	Unread         bool               `json:"unread"`
-	Disappearing   uint32             `json:"disappearing_seconds"`
-	Labels         []labelBody        `json:"labels"`
-	BotPausedUntil *string            `json:"bot_paused_until,omitempty"`
+	Archived     bool               `json:"archived"`
+	Pinned       bool               `json:"pinned"`
+	MutedUntil   payload.MutedUntil `json:"muted_until"`
+	Unread       bool               `json:"unread"`
+	Disappearing uint32             `json:"disappearing_seconds"`
+	Labels       []labelBody        `json:"labels"`
+	chats.BotPause
 }
 
 // Chat handles GET /chats/{chat}.
@@ -46,7 +47,7 @@ func (h *handler) Chat(ctx context.Context, req *call.Request, s account.Session
 	set := read.Settings
 	return call.JSON(http.StatusOK, chatBody{
 		chatID: chatIDOf(set.ChatID), Archived: set.Archived, Pinned: set.Pinned, MutedUntil: payload.MutedUntil(set.MutedUntil),
-		Unread: set.Unread, Disappearing: timer.Seconds, Labels: labelsOf(set.Labels), BotPausedUntil: rest.TimeOrNull(pause.Until),
+		Unread: set.Unread, Disappearing: timer.Seconds, Labels: labelsOf(set.Labels), BotPause: api.ShowBotPause(pause.Pause),
 	})
 }
 

@@ -87,6 +87,11 @@ func (a *app) computeOverview(ctx context.Context, among []ownership.Cliente) (o
 		return nil, err
 	}
 	o.FailedMessages.Add(failures...)
+	waiting, err := a.store.Problems.WaitingChats(ctx, among)
+	if err != nil {
+		return nil, err
+	}
+	o.WaitingChats.Add(waiting...)
 
 	offline := make(map[int64]bool)
 	err = a.accounts().each(ctx, among, func(info *api.Account) {

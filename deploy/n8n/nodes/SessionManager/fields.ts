@@ -169,6 +169,14 @@ export const fields: INodeProperties[] = [
     description: 'How long to keep the indicator visible, unless a message is sent first. With 0, phones hide it after a few seconds.',
   },
   {
+    displayName: 'Unless Bot Is Paused',
+    name: 'unlessBotPaused',
+    type: 'boolean',
+    displayOptions: { show: { resource: ['chat'], operation: ['typing'] } },
+    default: false,
+    description: 'Whether to show nothing if the bot may not answer. The item then has the code BOT_PAUSED or RECIPIENT_OPTED_OUT.',
+  },
+  {
     displayName: 'Minutes',
     name: 'minutes',
     type: 'number',
@@ -176,6 +184,14 @@ export const fields: INodeProperties[] = [
     required: true,
     displayOptions: { show: { resource: ['chat'], operation: ['pauseBot'] } },
     default: 60,
+  },
+  {
+    displayName: 'Needs a Person',
+    name: 'needsPerson',
+    type: 'boolean',
+    displayOptions: { show: { resource: ['chat'], operation: ['pauseBot'] } },
+    default: false,
+    description: 'Whether to list the chat as waiting until a person writes in it or hands it back',
   },
   {
     displayName: 'Phone Number',
@@ -212,6 +228,7 @@ export const fields: INodeProperties[] = [
     default: {},
     options: [
       { displayName: 'Name or Number', name: 'q', type: 'string', default: '', description: "A part of the chat's name or number" },
+      { displayName: 'Needs a Person', name: 'needsPerson', type: 'boolean', default: false },
       { displayName: 'Unread Only', name: 'unread', type: 'boolean', default: false },
     ],
   },

@@ -16,6 +16,11 @@ export class Item {
     return this.context.getNodeParameter(name, this.index, '');
   }
 
+  /** flag returns true for a switch that is on, and otherwise undefined, which leaves its field out of a request. */
+  flag(name: string): true | undefined {
+    return this.value(name) === true || undefined;
+  }
+
   /** optional returns a parameter as text. Phone numbers from spreadsheets and models are often numbers. */
   optional(name: string): string {
     const value = this.value(name) ?? '';

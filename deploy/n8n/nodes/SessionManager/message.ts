@@ -16,7 +16,7 @@ export async function send(client: Client, item: Item, path: string, fields: IDa
   if (!/^[!-~]{0,255}$/.test(chosenKey)) throw item.invalid('The idempotency key must be up to 255 ASCII characters, without spaces');
   const idempotencyKey = chosenKey || item.idempotencyKey(body);
   const timeoutMs = body.file ? fileTimeoutMs : undefined;
-  return await client.json({ method: 'POST', path, body, idempotencyKey, timeoutMs, acceptCode: 'BOT_PAUSED' });
+  return await client.json({ method: 'POST', path, body, idempotencyKey, timeoutMs, acceptCodes: ['BOT_PAUSED'] });
 }
 
 /** content returns the fields of the message itself. Undefined fields are left out of the JSON. */

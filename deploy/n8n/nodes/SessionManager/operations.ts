@@ -39,17 +39,20 @@ async function call(client: Client, item: Item, operation: string): Promise<IDat
     case 'message.getAll':
       return await client.list(`/chats/${item.segment('chat')}/messages`, 'messages', {}, limit(item));
     case 'chat.getAll': {
-      const query = { q: item.optional('filters.q') || undefined, unread: item.value('filters.unread') === true || undefined };
+      const q = item.optional('filters.q') || undefined;
+      const query = { q, unread: item.flag('filters.unread'), needs_person: item.flag('filters.needsPerson') };
       return await client.list('/chats', 'chats', query, limit(item));
     }
     case 'chat.markRead':
       return await client.json({ method: 'POST', path: `/chats/${item.segment('chat')}/read`, body: {} });
     case 'chat.typing': {
-      const body = { state: item.required('state'), seconds: item.value('seconds') ? item.number('seconds') : undefined };
-      return await client.json({ method: 'POST', path: `/chats/${item.segment('chat')}/typing`, body });
+      const seconds = item.value('seconds') ? item.number('seconds') : undefined;
+      const body = { state: item.required('state'), seconds, unless_bot_paused: item.flag('unlessBotPaused') };
+      const acceptCodes = ['BOT_PAUSED', 'RECIPIENT_OPTED_OUT'];
+      return await client.json({ method: 'POST', path: `/chats/${item.segment('chat')}/typing`, body, acceptCodes });
     }
     case 'chat.pauseBot': {
-      const body = { minutes: item.number('minutes') };
+      const body = { minutes: item.number('minutes'), needs_person: item.flag('needsPerson') };
       return await client.json({ method: 'PUT', path: `/chats/${item.segment('chat')}/bot-pause`, body });
     }
     case 'chat.resumeBot':

@@ -30,6 +30,7 @@ export const eventTypes: INodePropertyOptions[] = [
   { name: 'Chat Deleted', value: 'chat.deleted' },
   { name: 'Chat History Received', value: 'chat.history' },
   { name: 'Chat Label Changed', value: 'chat.label' },
+  { name: 'Chat Needs a Person', value: 'chat.needs_person' },
   { name: 'Chat Settings Changed', value: 'chat.update' },
   { name: 'Contact Opted In', value: 'contact.opted_in' },
   { name: 'Contact Opted Out', value: 'contact.opted_out' },

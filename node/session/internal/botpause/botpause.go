@@ -1,75 +1,135 @@
-// Package botpause keeps an account's bots quiet in the chats that a person has taken over.
+// Package botpause keeps an account's bots quiet in the chats that a person has taken over, or should take over.
 package botpause
 
 import (
 	"context"
 	"time"
 
+	"session-manager/node/account"
 	"session-manager/node/address"
+	"session-manager/node/payload"
 	"session-manager/node/session/internal/conn"
 )
 
 // Store stores the pauses. A chat is given by its JIDs, the likeliest first.
 type Store interface {
-	// BotPauseEnd returns the end of the latest pause in a chat, which may have passed, or the zero time.
-	BotPauseEnd(ctx context.Context, chat address.Chat) (time.Time, error)
-	// SetBotPause replaces the pause of a chat, and sets HasBotPauses. A zero end deletes the pause.
-	SetBotPause(ctx context.Context, chat address.Chat, end time.Time) error
+	// BotPause returns the pause of a chat.
+	BotPause(ctx context.Context, chat address.Chat) (account.BotPause, error)
+	// SetBotPause replaces the pause of a chat, and sets HasBotPauses. A zero End deletes the pause.
+	SetBotPause(ctx context.Context, chat address.Chat, pause account.BotPause) error
+	// Addresses returns the addresses under which SetBotPause stores a chat.
+	Addresses(ctx context.Context, chat address.Chat) (address.Chat, error)
+}
+
+// EventLog stores events.
+type EventLog interface {
+	// PutWith runs change in a transaction, which also stores an event for each payload that it returns.
+	PutWith(ctx context.Context, name string, change func(ctx context.Context) (payloads [][]byte, err error)) error
 }
 
 // List holds the pauses of one account. It is safe for concurrent use, and makes no query for an account that has never had a pause.
 type List struct {
-	conn  *conn.Conn
-	store Store
-	busy  chan struct{} // capacity 1; held during a change, and while an event that depends on a pause is stored
+	conn   *conn.Conn
+	store  Store
+	events EventLog
+	turns  turnCounter
+	busy   chan struct{} // capacity 1; held during a change, and while an event that depends on a pause is stored
 }
 
 // NewList returns the List of an account.
-func NewList(c *conn.Conn, store Store) *List {
-	return &List{conn: c, store: store, busy: make(chan struct{}, 1)}
+func NewList(c *conn.Conn, store Store, events EventLog) *List {
+	return &List{conn: c, store: store, events: events, busy: make(chan struct{}, 1)}
 }
 
-// End returns the end of the pause that applies to a chat at the given time, or zero if the bot isn't paused then.
-func (l *List) End(ctx context.Context, chat address.Chat, at time.Time) (time.Time, error) {
+// Get returns the pause of a chat.
+func (l *List) Get(ctx context.Context, chat address.Chat) (account.BotPause, error) {
 	if !l.conn.Settings().HasBotPauses {
-		return time.Time{}, nil
+		return account.BotPause{}, nil
 	}
-
-	end, err := l.store.BotPauseEnd(ctx, chat)
-	if err != nil || !end.After(at) {
-		return time.Time{}, err
-	}
-	return end, nil
+	return l.store.BotPause(ctx, chat)
 }
 
-// With calls f with the result of End, and lets no pause change until f returns. An event that f stores therefore agrees with the order
+// With calls f with the result of Get, and lets no pause change until f returns. An event that f stores therefore agrees with the order
 // of the log: it has a pause if the message that caused the pause precedes it.
-func (l *List) With(ctx context.Context, chat address.Chat, at time.Time, f func(end time.Time) error) error {
+func (l *List) With(ctx context.Context, chat address.Chat, f func(account.BotPause) error) error {
 	return l.locked(ctx, func() error {
-		end, err := l.End(ctx, chat, at)
+		pause, err := l.Get(ctx, chat)
 		if err != nil {
 			return err
 		}
-		return f(end)
+		return f(pause)
 	})
 }
 
-// Set replaces the pause of a chat. A zero end hands the chat back to the bot.
-func (l *List) Set(ctx context.Context, chat address.Chat, end time.Time) error {
-	return l.locked(ctx, func() error { return l.store.SetBotPause(ctx, chat, end) })
+// Pause replaces the end of a chat's pause, and returns the result. An earlier call for a person stays.
+func (l *List) Pause(ctx context.Context, chat address.Chat, end time.Time, needsPerson bool) (pause account.BotPause, err error) {
+	err = l.With(ctx, chat, func(current account.BotPause) error {
+		pause = account.BotPause{End: end, NeedsPersonSince: current.NeedsPersonSince}
+		if needsPerson {
+			return l.callPerson(ctx, chat, &pause, payload.PersonRequested)
+		}
+		return l.store.SetBotPause(ctx, chat, pause)
+	})
+	return pause, err
 }
 
-// IsAutomatic reports whether a person's message pauses the bot.
-func (l *List) IsAutomatic() bool { return l.conn.Settings().PauseBotMinutes > 0 }
+// callPerson stores a pause. Unless the chat needs a person already, it marks the pause and stores chat.needs_person with it.
+func (l *List) callPerson(ctx context.Context, chat address.Chat, pause *account.BotPause, reason string) error {
+	if !pause.NeedsPersonSince.IsZero() {
+		return l.store.SetBotPause(ctx, chat, *pause)
+	}
+	known, err := l.store.Addresses(ctx, chat)
+	if err != nil {
+		return err
+	}
 
-// PersonWrote pauses the bot for as long as the settings say, because a person wrote in a chat for the account. A longer pause stays.
+	pause.NeedsPersonSince = time.Now()
+	return l.events.PutWith(ctx, account.EventNeedsPerson, func(ctx context.Context) ([][]byte, error) {
+		return [][]byte{payload.NeedsPerson(known, reason)}, l.store.SetBotPause(ctx, chat, *pause)
+	})
+}
+
+// HandBack ends a chat's pause and its call for a person, and restarts the count of its turns.
+func (l *List) HandBack(ctx context.Context, chat address.Chat) error {
+	return l.locked(ctx, func() error {
+		l.turns.restart(chat)
+		return l.store.SetBotPause(ctx, chat, account.BotPause{})
+	})
+}
+
+// automaticPause returns how long a person's message pauses the bot in a chat.
+func (l *List) automaticPause(chat address.Chat) time.Duration {
+	if chat.IsGroup() {
+		return 0
+	}
+	return time.Duration(l.conn.Settings().PauseBotMinutes) * time.Minute
+}
+
+// ReactsToPerson reports whether PersonWrote can change anything in a chat.
+func (l *List) ReactsToPerson(ctx context.Context, chat address.Chat) (bool, error) {
+	if l.automaticPause(chat) > 0 {
+		return true, nil
+	}
+	pause, err := l.Get(ctx, chat)
+	return !pause.NeedsPersonSince.IsZero(), err
+}
+
+// PersonWrote records that a person wrote in a chat for the account. That answers an earlier call for a person, and pauses the bot for as
+// long as the settings say. A longer pause stays.
 func (l *List) PersonWrote(ctx context.Context, chat address.Chat, at time.Time) error {
-	end := at.Add(time.Duration(l.conn.Settings().PauseBotMinutes) * time.Minute)
-	return l.With(ctx, chat, at, func(current time.Time) error {
-		if !end.After(current) {
+	return l.With(ctx, chat, func(current account.BotPause) error {
+		pause := current
+		if d := l.automaticPause(chat); d > 0 && at.Add(d).After(pause.End) {
+			pause.End = at.Add(d)
+		}
+		if !at.Before(pause.NeedsPersonSince.Truncate(time.Second)) { // WhatsApp's times are whole seconds
+			pause.NeedsPersonSince = time.Time{}
+		}
+
+		if pause == current {
 			return nil
 		}
-		return l.store.SetBotPause(ctx, chat, end)
+		return l.store.SetBotPause(ctx, chat, pause)
 	})
 }
 

@@ -213,6 +213,9 @@ func (rc *Receiver) HandleUndecryptable(connCtx context.Context, client *whatsme
 
 // put stores the event of a message. It returns false if WhatsApp must deliver the message again.
 func (rc *Receiver) put(connCtx context.Context, info *types.MessageInfo, event string, p *payload.Message, message []byte) bool {
+	if event == account.EventMessage { // first, because the bot may answer as soon as the event is stored
+		rc.botPauses.MessageArrived(p.Addresses())
+	}
 	return rc.putWithPause(connCtx, info.Timestamp, p, func() account.Incoming { return newIncoming(info, event, p, message) })
 }
 

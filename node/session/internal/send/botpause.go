@@ -4,38 +4,74 @@ import (
 	"context"
 	"time"
 
+	"go.mau.fi/whatsmeow/types"
+
 	"session-manager/node/account"
 	"session-manager/node/sendrules"
 	"session-manager/node/session/internal/addr"
 )
 
-// checkBotPause returns ErrBotPaused for a bot's message to a chat that a person has taken over. A message that may have been sent must
-// be able to complete.
-func (p *pipeline) checkBotPause(ctx context.Context) error {
-	r := p.recipient
-	if r == nil || !r.message.UnlessBotPaused {
-		return nil
-	}
-	end, err := p.sender.botPauses.End(ctx, addr.Named(r.person), time.Now())
-	if err != nil || end.IsZero() {
-		return err
-	}
-
-	if err := p.recall(ctx); err != nil || p.earlier != NotSent {
-		return err
-	}
-	return account.ErrBotPaused
+// isFromBot reports whether the job is a message that yields to a person.
+func (p *pipeline) isFromBot() bool {
+	return p.recipient.obeys(sendrules.BotPause) && p.recipient.message.UnlessBotPaused
 }
 
-// pauseBot pauses the bot before a person's message leaves. A retry doesn't, because the chat may have been handed back since.
-func (p *pipeline) pauseBot(ctx context.Context) error {
-	r := p.recipient
-	if p.Kind != sendrules.PrivateMessage || r.message.Origin != account.OriginPerson || !p.sender.botPauses.IsAutomatic() {
+// checkBotPause returns ErrBotPaused for a bot's message to a chat that a person has taken over, or in which it has no turns left. A
+// message that may have been sent must be able to complete.
+func (p *pipeline) checkBotPause(ctx context.Context) error {
+	if !p.isFromBot() {
+		return nil
+	}
+	chat := addr.Named(p.recipient.person)
+	if allowed, err := p.sender.botPauses.Allows(ctx, chat); err != nil || allowed {
+		return err
+	}
+
+	if err := p.recall(ctx); err != nil || p.earlier != NotSent {
+		return err
+	}
+	return p.sender.botPauses.Reject(ctx, chat)
+}
+
+// countBotTurn counts a bot's message before it leaves, because the answer can arrive before the acknowledgement. A retry doesn't count.
+func (p *pipeline) countBotTurn(ctx context.Context) error {
+	if !p.isFromBot() || !p.sender.botPauses.CountsTurns() {
 		return nil
 	}
 
 	if err := p.recall(ctx); err != nil || p.earlier != NotSent {
 		return err
 	}
-	return p.sender.botPauses.PersonWrote(ctx, addr.Named(r.person), time.Now())
+	p.sender.botPauses.BotWrote(addr.Named(p.recipient.person))
+	return nil
+}
+
+// noteTakeover records a person's message before it leaves. A retry isn't recorded, because the chat may have been handed back since.
+func (p *pipeline) noteTakeover(ctx context.Context) error {
+	r := p.recipient
+	if !r.obeys(sendrules.BotPause) || r.message.Origin != account.OriginPerson {
+		return nil
+	}
+	chat := addr.Named(r.person)
+	if reacts, err := p.sender.botPauses.ReactsToPerson(ctx, chat); err != nil || !reacts {
+		return err
+	}
+
+	if err := p.recall(ctx); err != nil || p.earlier != NotSent {
+		return err
+	}
+	return p.sender.botPauses.PersonWrote(ctx, chat, time.Now())
+}
+
+// checkBot returns ErrOptedOut or ErrBotPaused if a bot's new message to a resolved chat would get that error.
+func (s *Sender) checkBot(ctx context.Context, to types.JID) error {
+	if err := s.Recipient(kindOf(&account.Message{}, to), to).CheckOptOut(ctx); err != nil {
+		return err
+	}
+
+	chat := addr.Named(to)
+	if allowed, err := s.botPauses.Allows(ctx, chat); err != nil || allowed {
+		return err
+	}
+	return s.botPauses.Reject(ctx, chat)
 }

@@ -40,7 +40,7 @@ func (s *Sender) Send(ctx context.Context, m account.Message) (account.Sent, err
 		fromOutbox: m.OutboxID != "",
 		isLight:    m.File == nil && m.Album == nil && m.LinkPreview == nil,
 	})
-	if errors.Is(err, account.ErrBotPaused) || errors.Is(err, account.ErrKeyReused) || c.sent.Replayed { // no message has replaced it
+	if isRuleError(err) || errors.Is(err, account.ErrKeyReused) || c.sent.Replayed { // no message has replaced it
 		s.ClearTyping(addr.Named(to)...)
 	}
 	if err != nil {

@@ -98,7 +98,8 @@ func (p *pipeline) send(ctx context.Context) (err error) {
 		p.recognizeRetry, // this step and the next two check again, because the message may have waited
 		p.checkBotPause,
 		p.recipient.Reserve,
-		p.pauseBot,
+		p.countBotTurn,
+		p.noteTakeover,
 		p.commit,
 	} {
 		if err := step(ctx); err != nil {

@@ -72,6 +72,13 @@ func (s *Sender) ClearTyping(chat ...string) { s.indicators.endInChat(nil, chat)
 func (s *Sender) ShowTyping(ctx context.Context, c *account.ShowTyping) error {
 	return s.inChat(ctx, c.Chat, func(client *whatsmeow.Client, chat types.JID) error {
 		addresses := addr.OfChat(addr.People(ctx, client), chat, types.EmptyJID)
+		if c.UnlessBotPaused {
+			if err := s.checkBot(ctx, chat); err != nil {
+				s.ClearTyping(addresses...)
+				return err
+			}
+		}
+
 		s.indicators.endInChat(errReplaced, addresses)
 		if err := showTyping(ctx, client, chat, c.State); err != nil || c.Duration == 0 {
 			return err

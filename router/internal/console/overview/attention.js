@@ -68,6 +68,14 @@ function ofFailures({total, items} = {total: 0, items: []}) {
   }))};
 }
 
+/** @param {import("#api").WaitingChatsList} [waiting] */
+function ofWaitingChats({total, items} = {total: 0, items: []}) {
+  return {total, entries: items.map(w => ({
+    key: String(w.cliente_id), link: `${href("accounts", w.cliente_id, "inbox")}?needs_person=true`, detail: "", since: w.since,
+    title: t("Chats of {account} that need a person: {n}", {account: nameOf(w), n: formatCount(w.chats)}),
+  }))};
+}
+
 /** groupsOf returns the problems, the most serious first. @param {Problems} a @param {ClusterProblems} cluster @returns {Group[]} */
 function groupsOf(a, cluster) {
   const webhooks = a.failing_webhooks ?? {total: 0, items: []};
@@ -82,6 +90,7 @@ function groupsOf(a, cluster) {
       ...ofAccounts(a.unlinked_accounts, "connection", account => [t("{account} was unlinked", {account})])},
     {icon: "phone", tone: "bad", action: t("View account"),
       ...ofAccounts(a.offline_accounts, "connection", account => [t("{account} is offline", {account})])},
+    {icon: "user", tone: "warn", action: t("View chats"), ...ofWaitingChats(a.waiting_chats)},
     {icon: "phone", tone: "warn", action: t("View account"),
       ...ofAccounts(a.offline_phones ?? {total: 0, items: []}, "connection", account =>
         [t("The phone of {account} seems to be offline", {account}), t("Open WhatsApp on it. After 14 days, the account is unlinked.")])},

@@ -11,6 +11,7 @@ export default {
   "Add an account and link a phone to start sending and receiving messages.":
     "Agrega una cuenta y vincula un teléfono para empezar a enviar y recibir mensajes.",
   "All is well": "Todo está en orden",
+  "Chats of {account} that need a person: {n}": "Chats de {account} que necesitan a una persona: {n}",
   "Check the cluster's status": "Revisa el estado del clúster",
   "Expired events: {n}": "Eventos vencidos: {n}",
   "Failed events: {n}": "Eventos fallidos: {n}",
@@ -57,6 +58,7 @@ export default {
   "View account": "Ver cuenta",
   "View batches": "Ver lotes",
   "View causes": "Ver causas",
+  "View chats": "Ver chats",
   "View cluster": "Ver clúster",
   "View messages": "Ver mensajes",
   "View outbox": "Ver bandeja de salida",

@@ -31,6 +31,7 @@ const stored = [
 const optional = [
   "session.phone",
   "profile.update",
+  "chat.needs_person",
   "chat.update",
   "chat.cleared",
   "chat.deleted",
