@@ -16,7 +16,7 @@ func (f *fixture) checkBot(ctx context.Context) error {
 	w.Nodes[0]["parameters"] = object{"options": object{"quietSeconds": 3, "unlessBotPaused": true}}
 	previous := triggerName
 	for _, a := range []action{
-		{name: "Reply", action: "message.reply", parameters: object{"text": "=**Got** {{ $json.text }}", "options": options}},
+		{name: "Reply", action: "message.reply", parameters: object{"text": "=**Got** {{ $json.display_text }}", "options": options}},
 		{name: "Typing", action: "chat.typing", parameters: object{"chat": chat, "seconds": 5}},
 		{name: "Pause", action: "chat.pauseBot", parameters: object{"chat": chat}},
 		{name: "Too late", action: "message.send", parameters: object{"to": chat, "text": "Too late", "options": options}},

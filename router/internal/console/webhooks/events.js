@@ -32,6 +32,7 @@ const stored = [
 const optional = [
   "session.phone",
   "profile.update",
+  "chat.needs_person",
   "chat.update",
   "chat.cleared",
   "chat.deleted",
