@@ -17,6 +17,7 @@ import {currentText, isViewOnce} from "./timeline.js";
 const streams = {
   connecting: {tone: "neutral", label: t("Connecting…")},
   live: {tone: "good", label: t("Live")},
+  polling: {tone: "neutral", label: t("Every 5 s")},
   reconnecting: {tone: "warn", label: t("Reconnecting…")},
 };
 
@@ -25,6 +26,7 @@ export function ChatList({inbox, linkTo, stream, messageID, onNewChat}) {
   const [typed, setTyped] = useState(inbox.query), query = useDebounced(typed.trim(), 300);
   useEffect(() => inbox.filter(query, inbox.unreadOnly), [query]);
   const {chats, hits} = inbox, number = typedNumber(inbox.query);
+  const status = streams[chats.error ? "reconnecting" : stream];
   const filters = [{value: "all", label: t("All|chats")}, {value: "unread", label: t("Unread")}];
   return html`<section class="inbox-list" aria-label=${t("Chats")} onKeyDown=${moveFocus}>
     <div class="inbox-tools">
@@ -35,7 +37,7 @@ export function ChatList({inbox, linkTo, stream, messageID, onNewChat}) {
       ${!hits && html`<div class="inbox-bar">
         <${Segmented} id="chat-filter" label=${t("Chats")} options=${filters} value=${inbox.unreadOnly ? "unread" : "all"}
           onChange=${(/** @type {string} */ value) => inbox.filter(inbox.query, value === "unread")} />
-        <${Badge} id="stream" role="status" tone=${streams[stream].tone}>${streams[stream].label}<//>
+        <${Badge} id="stream" role="status" tone=${status.tone}>${status.label}<//>
       </div>`}
     </div>
     <div class="inbox-scroll" id="chats" key="${inbox.query} ${inbox.unreadOnly}">

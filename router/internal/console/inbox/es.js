@@ -27,6 +27,7 @@ export default {
   "Enlarge": "Ampliar",
   "Enter a phone number with its country code, such as {example}.": "Escribe un número de teléfono con su código de país, como {example}.",
   "Event|calendar": "Evento",
+  "Every 5 s": "Cada 5 s",
   "Form": "Formulario",
   "Forwarded": "Reenviado",
   "From an ad or a post": "Desde un anuncio o una publicación",

@@ -40,6 +40,10 @@ function Panes({inbox, me, cliente, account, path: [address = "", messageID = ""
   useUnreadInTitle(inbox.unread);
   const stream = useEvents(cliente, eventTypes, e => inbox.notice(e.payload), () => inbox.invalidate());
   useLayoutEffect(() => {
+    inbox.live = stream === "live";
+    inbox.invalidate();
+  }, [inbox, stream]);
+  useLayoutEffect(() => {
     const controller = new AbortController(), {signal} = controller;
     document.addEventListener("visibilitychange", () => {
       inbox.paused = document.hidden;

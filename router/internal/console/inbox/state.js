@@ -12,11 +12,14 @@ import {Store} from "./store.js";
 
 const burstInterval = 500; // milliseconds between refreshes while events keep arriving
 const retryInterval = 3000; // after an error, and while the node is indexing
+const pollInterval = 5000; // without an event stream
 const idleInterval = 20_000; // reading a chat on the phone changes its unread count without an event
 
 export class Inbox extends Store {
   /** Whether refreshes are skipped, because nobody is looking. */
   paused = false;
+  /** Whether an event stream reports changes. */
+  live = false;
   query = "";
   unreadOnly = false;
   /** The number of unread messages in all chats. It is kept current while refreshes are paused, because the tab's title shows it. */
@@ -67,7 +70,7 @@ export class Inbox extends Store {
   #idle() {
     const unsettled = [this.chats, this.conversation?.messages].some(list => list?.error || list?.indexing);
     return new Promise(resolve => {
-      const timer = setTimeout(() => this.invalidate(), unsettled ? retryInterval : idleInterval);
+      const timer = setTimeout(() => this.invalidate(), unsettled ? retryInterval : this.live ? idleInterval : pollInterval);
       this.#wake = () => {
         clearTimeout(timer);
         resolve(undefined);

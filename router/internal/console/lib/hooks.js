@@ -119,18 +119,46 @@ export function usePages(path, field, {every, ...options} = {}) {
 }
 
 /**
+ * useStreamTurn reports whether this tab may hold an event stream. Over HTTP/1.1, all tabs share six connections to a host, so only the tab
+ * that was used last may. Tabs agree through local storage, because pages served over plain HTTP have no Web Locks.
+ */
+function useStreamTurn() {
+  const storageKey = "session-manager.streaming-tab";
+  const [id] = useState(() => String(Math.random()));
+  const [hasTurn, setTurn] = useState(true);
+  const check = () => setTurn(localStorage.getItem(storageKey) === id);
+  function take() {
+    localStorage.setItem(storageKey, id);
+    setTurn(true);
+  }
+
+  useLayoutEffect(take, []);
+  useWindowEvent("focus", take);
+  useWindowEvent("storage", check);
+
+  // A frozen tab would keep its connection without noticing that another tab has taken over.
+  useWindowEvent("freeze", () => setTurn(false), {capture: true});
+  useWindowEvent("resume", check, {capture: true});
+  return hasTurn;
+}
+
+/**
  * useEvents calls onEvent with each of an account's events of the given comma-separated types, and returns the stream's state. It calls
  * onGap whenever the stream opens without resuming, including the first time. The caller should then reload, because it may have
- * missed events.
+ * missed events. Unless the state is "live", the caller has to poll. The state is "polling" while another tab holds the stream.
  * @param {string} cliente @param {string} types @param {(event: any) => void} onEvent @param {() => void} [onGap]
  */
 export function useEvents(cliente, types, onEvent, onGap) {
   const [state, setState] = useState(/** @type {"connecting" | "live" | "reconnecting"} */ ("connecting"));
   const handlers = useLatest({onEvent, onGap});
-  useEffect(() => {
-    const controller = new AbortController();
+  const position = useMemo(() => ({last: ""}), [cliente, types]);
+  const hasTurn = useStreamTurn();
+  useLayoutEffect(() => {
     setState("connecting");
-    streamEvents(cliente, types, controller.signal, {
+    if (!hasTurn) return;
+
+    const controller = new AbortController();
+    streamEvents(cliente, types, position, controller.signal, {
       opened(resumed) {
         setState("live");
         if (!resumed) handlers.current.onGap?.();
@@ -139,8 +167,8 @@ export function useEvents(cliente, types, onEvent, onGap) {
       closed: () => setState("reconnecting"),
     });
     return () => controller.abort();
-  }, [cliente, types]);
-  return state;
+  }, [position, hasTurn]);
+  return hasTurn ? state : "polling";
 }
 
 /** useDebounced returns value once it has stopped changing for a moment. @template T @param {T} value */
@@ -164,11 +192,11 @@ export function useNow(ms) {
 }
 
 /** useWindowEvent calls listener with each of the window's events of a type. @param {string} type @param {(e: any) => void} listener */
-export function useWindowEvent(type, listener) {
+export function useWindowEvent(type, listener, {capture = false} = {}) {
   const latest = useLatest(listener);
   useLayoutEffect(() => {
     const controller = new AbortController();
-    addEventListener(type, e => latest.current(e), {signal: controller.signal});
+    addEventListener(type, e => latest.current(e), {capture, signal: controller.signal});
     return () => controller.abort();
   }, [type]);
 }

@@ -5,12 +5,12 @@ const idleTimeout = 35000; // a node sends a keep-alive every 15 s
 
 /**
  * streamEvents streams an account's events until signal aborts, and reconnects after failovers and restarts. It calls opened for each
- * connection, with true if the stream resumed without a gap.
- * @param {string} cliente @param {string} types @param {AbortSignal} signal
+ * connection, with true if the stream resumed without a gap. It keeps the last event's ID in position, so that a later call resumes there.
+ * @param {string} cliente @param {string} types @param {{last: string}} position @param {AbortSignal} signal
  * @param {{opened(resumed: boolean): void, event(e: any): void, closed(): void}} handlers
  */
-export async function streamEvents(cliente, types, signal, {opened, event, closed}) {
-  let last = "", wait = 500;
+export async function streamEvents(cliente, types, position, signal, {opened, event, closed}) {
+  let wait = 500;
   while (!signal.aborted) {
     const attempt = new AbortController();
     const end = () => attempt.abort();
@@ -21,16 +21,16 @@ export async function streamEvents(cliente, types, signal, {opened, event, close
       timer = setTimeout(end, idleTimeout);
     };
     try {
-      const headers = last ? {"Last-Event-ID": last} : undefined;
+      const headers = position.last ? {"Last-Event-ID": position.last} : undefined;
       const response = await send("GET", "events", {cliente, query: {types}, headers, signal: attempt.signal});
-      opened(last !== "");
+      opened(position.last !== "");
       wait = 500;
       for await (const e of parseEvents(response, keepAlive)) {
-        last = e.id || last;
+        position.last = e.id || position.last;
         event(JSON.parse(e.data));
       }
     } catch (e) {
-      if (hasStatus(e, 410)) last = ""; // the events after this ID were pruned
+      if (hasStatus(e, 410)) position.last = ""; // the events after this ID were pruned
     }
     end();
     clearTimeout(timer);
