@@ -1,7 +1,7 @@
 "use strict";
 
 // Authenticate requests with the key that this tab signed in with.
-const key = sessionStorage.getItem("session-manager.key");
+const key = sessionStorage.getItem("session-manager.key") ?? localStorage.getItem("session-manager.key");
 const api = /** @type {HTMLElement} */ (document.getElementById("api"));
 const refused = /** @type {HTMLElement} */ (document.getElementById("refused"));
 /** @type {Record<string, string>} */

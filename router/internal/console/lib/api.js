@@ -4,18 +4,28 @@ import {t} from "./i18n.js";
 // Paths are resolved against this module's URL, so that the console also works behind a proxy that adds a path prefix.
 const base = new URL("../../", import.meta.url);
 
-// The key is kept in session storage, so closing the tab discards it.
+// The key is kept in session storage, so closing the tab discards it. If the user stays signed in, it is in local storage instead.
 const storageKey = "session-manager.key";
-let key = sessionStorage.getItem(storageKey) ?? "";
+let key = sessionStorage.getItem(storageKey) ?? localStorage.getItem(storageKey) ?? "";
 
 export const hasKey = () => key !== "";
 
-/** @param {string} text */
+/** setKey forgets the current key, and keeps another one until the tab closes. @param {string} text */
 export function setKey(text) {
+  if (localStorage.getItem(storageKey) === key) localStorage.removeItem(storageKey);
   key = text;
   if (key) sessionStorage.setItem(storageKey, key);
   else sessionStorage.removeItem(storageKey);
 }
+
+/** rememberKey keeps the current key for all tabs, until the user signs out. */
+export function rememberKey() {
+  localStorage.setItem(storageKey, key);
+  sessionStorage.removeItem(storageKey);
+}
+
+/** isSignOut reports whether another tab has forgotten or replaced the key that this tab uses. @param {StorageEvent} e */
+export const isSignOut = e => e.key === storageKey && e.oldValue === key;
 
 /** ApiError is an error response. Its status is 0 if the node couldn't be reached. */
 export class ApiError extends Error {

@@ -1,16 +1,19 @@
 // Spanish translations, keyed by the English text.
 export default {
+  "A key with the operator scope can't stay signed in. Clear the checkbox, or use another key.":
+    "Una clave con el permiso operator no puede mantener la sesión iniciada. Desmarca la casilla o usa otra clave.",
   "API key": "Clave de API",
   "API keys": "Claves de API",
   "API reference": "Referencia de la API",
   "Account": "Cuenta",
   "Accounts": "Cuentas",
-  "Ask your operator for a key. It is stored only until you close this tab.":
-    "Pide una clave a tu operador. Solo se guarda hasta que cierres esta pestaña.",
+  "Ask your operator for a key.": "Pide una clave a tu operador.",
   "Audit log": "Registro de auditoría",
   "Can't reach this node.": "No se puede conectar con este nodo.",
   "Cluster": "Clúster",
   "Go to the start page": "Ir a la página de inicio",
+  "Keeps the key in this browser after you close the tab. Don't use it on a shared computer.":
+    "Guarda la clave en este navegador después de cerrar la pestaña. No lo uses en un equipo compartido.",
   "Main navigation": "Navegación principal",
   "Menu": "Menú",
   "Overview": "Resumen",
@@ -18,6 +21,7 @@ export default {
   "Sign in": "Iniciar sesión",
   "Sign out": "Salir",
   "Skip to content": "Saltar al contenido",
+  "Stay signed in": "Mantener la sesión iniciada",
   "This API key is not valid. Check it, or ask your operator for a new one.":
     "Esta clave de API no es válida. Revísala o pide una nueva a tu operador.",
   "This page doesn't exist, or your API key doesn't allow it.": "Esta página no existe o tu clave de API no permite verla.",

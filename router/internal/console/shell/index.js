@@ -1,5 +1,5 @@
 // The console's entry point. It signs the user in, and then shows the shell.
-import {hasKey, hasStatus, request, setKey} from "../lib/api.js";
+import {hasKey, hasStatus, isSignOut, rememberKey, request, setKey} from "../lib/api.js";
 import {useLoad, useWindowEvent} from "../lib/hooks.js";
 import {language, t} from "../lib/i18n.js";
 import {html, render, useState} from "../lib/preact.js";
@@ -49,13 +49,20 @@ function App() {
   }
 
   useWindowEvent("unauthorized", () => me && signOut(expired));
+  useWindowEvent("storage", e => isSignOut(e) && leave());
 
-  /** @param {string} key */
-  async function signIn(key) {
+  /** @param {string} key @param {boolean} stay */
+  async function signIn(key, stay) {
     setReason("");
     setKey(key);
     const found = await identify();
     if (!found) throw new Error(t("This API key is not valid. Check it, or ask your operator for a new one."));
+    if (stay && found.may("operator")) {
+      setKey("");
+      throw new Error(t("A key with the operator scope can't stay signed in. Clear the checkbox, or use another key."));
+    }
+
+    if (stay) rememberKey();
     setMe(found);
   }
 

@@ -2,22 +2,25 @@
 import {t} from "../lib/i18n.js";
 import {Title} from "../lib/layout.js";
 import {html, useEffect} from "../lib/preact.js";
-import {Card, Field, Form, Icon, Notice} from "../lib/ui.js";
+import {Card, Checkbox, Field, Form, Icon, Notice} from "../lib/ui.js";
 
 export const Brand = () => html`<span class="logo"><${Icon} name="chat" /></span>session-manager`;
 
-/** @param {{reason: string, onSubmit: (key: string) => Promise<void>}} props */
+/** @param {{reason: string, onSubmit: (key: string, stay: boolean) => Promise<void>}} props */
 export function SignIn({reason, onSubmit}) {
   useEffect(() => document.getElementById("key")?.focus(), []);
+  const submit = (/** @type {FormData} */ data) => onSubmit(String(data.get("key")).trim(), data.has("stay"));
   return html`<main class="centered">
     <p class="brand"><${Brand} /></p>
     <${Card} class="sign-in">
       <${Title} text=${t("Sign in")} />
       ${reason && html`<${Notice} tone="warn" role="alert">${reason}<//>`}
-      <${Form} id="login" submit=${t("Sign in")} onSubmit=${(/** @type {FormData} */ data) => onSubmit(String(data.get("key")).trim())}>
-        <${Field} label=${t("API key")} hint=${t("Ask your operator for a key. It is stored only until you close this tab.")}>
+      <${Form} id="login" submit=${t("Sign in")} onSubmit=${submit}>
+        <${Field} label=${t("API key")} hint=${t("Ask your operator for a key.")}>
           <input id="key" name="key" type="password" required pattern="\\s*[!-~]+\\s*" autocomplete="off" />
         <//>
+        <${Checkbox} id="stay" name="stay" label=${t("Stay signed in")}
+          hint=${t("Keeps the key in this browser after you close the tab. Don't use it on a shared computer.")} />
       <//>
     <//>
   </main>`;
