@@ -10,6 +10,8 @@ export default {
   "Applies the next time you link a phone.": "Se aplica la próxima vez que vincules un teléfono.",
   "Applies to replies from the phone and from this console. With 0, the bot is never paused automatically.":
     "Se aplica a las respuestas desde el teléfono y desde esta consola. Con 0, el bot nunca se pausa automáticamente.",
+  "Bot": "Bot",
+  "Bot replies per chat and hour": "Respuestas del bot por chat y hora",
   "Days": "Días",
   "Device name": "Nombre del dispositivo",
   "Don't import": "No importar",
@@ -54,6 +56,8 @@ export default {
   "Sent to each caller at most once an hour.": "Se envía a cada persona como máximo una vez por hora.",
   "Settings saved.": "Configuración guardada.",
   "Staying linked": "Mantener la vinculación",
+  "Stops endless exchanges with other bots. Beyond the limit, the bot is paused for a day and the chat needs a person.":
+    "Evita intercambios sin fin con otros bots. Al superar el límite, el bot se pausa por un día y el chat necesita a una persona.",
   "The phone shows it under Linked devices. Applies the next time you link a phone.":
     "El teléfono lo muestra en Dispositivos vinculados. Se aplica la próxima vez que vincules un teléfono.",
   "This changes “last seen”, and the phone shows no notifications meanwhile.":
@@ -65,4 +69,5 @@ export default {
     "WhatsApp puede restringir un número que envía muy rápido o inicia demasiados chats. Cada pausa se alarga al azar hasta un 50 %.",
   "WhatsApp unlinks a device that seems unused for about a month.":
     "WhatsApp desvincula un dispositivo que parece no usarse durante cerca de un mes.",
+  "When your bot leaves a chat to a person.": "Cuándo tu bot deja un chat a una persona.",
 };

@@ -85,16 +85,28 @@ export const sections = [{
     ${checkbox("reject_calls", s.reject_calls, t("Reject incoming calls"))}
     <${Field} label=${t("Reply to rejected calls")} optional hint=${t("Sent to each caller at most once an hour.")}>
       ${textarea("reject_calls_text", s.reject_calls_text, {maxlength: 4096})}
-    <//>
-    <${Field} label=${t("Pause the bot after you reply, in minutes")}
-      hint=${t("Applies to replies from the phone and from this console. With 0, the bot is never paused automatically.")}>
-      ${input("pause_bot_minutes", s.pause_bot_minutes, {type: "number", min: 0, max: 43200, required: true})}
     <//>`,
   read: data => ({
-    pause_bot_minutes: Number(data.get("pause_bot_minutes")),
     mark_read: data.has("mark_read"),
     reject_calls: data.has("reject_calls"),
     reject_calls_text: text(data, "reject_calls_text"),
+  }),
+}, {
+  id: "bot",
+  title: t("Bot"),
+  description: t("When your bot leaves a chat to a person."),
+  Fields: ({settings: s}) => html`
+    <${Field} label=${t("Pause the bot after you reply, in minutes")}
+      hint=${t("Applies to replies from the phone and from this console. With 0, the bot is never paused automatically.")}>
+      ${input("pause_bot_minutes", s.pause_bot_minutes, {type: "number", min: 0, max: 43200, required: true})}
+    <//>
+    <${Field} label=${t("Bot replies per chat and hour")} optional
+      hint=${t("Stops endless exchanges with other bots. Beyond the limit, the bot is paused for a day and the chat needs a person.")}>
+      ${input("bot_turns_per_hour", s.bot_turns_per_hour || null, {type: "number", min: 0, placeholder: t("No limit")})}
+    <//>`,
+  read: data => ({
+    pause_bot_minutes: Number(data.get("pause_bot_minutes")),
+    bot_turns_per_hour: Number(data.get("bot_turns_per_hour")) || null,
   }),
 }, {
   id: "sending",

@@ -2,6 +2,7 @@
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {Dialog, Field, Form} from "../lib/ui.js";
+import {BotOptions, readBotOptions} from "./bot.js";
 import {EventPicker} from "./events.js";
 
 /** The API's defaults for a new webhook. */
@@ -46,6 +47,7 @@ export function WebhookForm({webhook, onSave, onClose}) {
     if (!events.length) throw new Error(t("Choose at least one event."));
     const fields = Object.entries(parsers).filter(([name]) => changed.has(name) || !webhook && name === "url");
     const body = Object.fromEntries(fields.map(([name, parse]) => [name, parse(String(data.get(name)))]));
+    Object.assign(body, readBotOptions(data, changed));
     return onSave(events === w.events ? body : {...body, events});
   }
 
@@ -93,6 +95,7 @@ export function WebhookForm({webhook, onSave, onClose}) {
           </div>
         </div>
       </details>
+      ${w.format !== "chatwoot" && html`<${BotOptions} webhook=${w} />`}
     <//>
   <//>`;
 }
