@@ -77,6 +77,9 @@ var accessibleViews = []accessibleView{
 	{name: "starting a chat", fragment: "#/accounts/51/inbox", visible: "#new-chat", act: func(b browser) {
 		b.run(chromedp.Click("#new-chat"), chromedp.WaitVisible("dialog"))
 	}},
+	{name: "choosing notifications", fragment: "#/accounts/51/inbox", visible: "#notifications", act: func(b browser) {
+		b.run(chromedp.Click("#notifications"), chromedp.WaitVisible("dialog"))
+	}},
 	{name: "list of chats", fragment: "#/accounts/51/inbox", visible: "#chats a", prepare: prepareChat},
 	{name: "a conversation", fragment: "#/accounts/51/inbox", visible: "#chats a", prepare: prepareChat, act: func(b browser) {
 		b.run(chromedp.Click("#chats a"), chromedp.Click("#messages .inbox-reply"), chromedp.WaitVisible("#composer .inbox-quote"))
@@ -120,13 +123,14 @@ var accessibleViews = []accessibleView{
 		prepare: func(b browser, ops *cluster.Client) {
 			leo := b.addPhone("Leo")
 			b.waitAcked(51, b.writeAs(leo, 51, phone.SendRequest{Text: "I want a person"}))
-			b.doAs(b.Nodes()[0], ops.APIKey, "PUT /chats/"+leo+"/bot-pause", `{"minutes":60}`, "X-Cliente-Id: 51")
+			b.doAs(b.Nodes()[0], ops.APIKey, "PUT /chats/"+leo+"/bot-pause", `{"minutes":60,"needs_person":true}`, "X-Cliente-Id: 51")
 		},
 		act: func(b browser) {
 			b.run(chromedp.Click(`//*[@id="chats"]//a[contains(., "Leo")]`), chromedp.WaitVisible("#bot-pause"))
 		}},
 	{name: "adding a webhook", fragment: "#/webhooks", visible: "#add-webhook", act: func(b browser) {
-		b.run(chromedp.Click("#add-webhook"), chromedp.Click(`dialog [value="*"]`), chromedp.Click("dialog summary"))
+		b.run(chromedp.Click("#add-webhook"), chromedp.Click(`dialog [value="*"]`), chromedp.Click("dialog summary"),
+			chromedp.Click("#bot-options summary"), chromedp.Click("[name=burst]"))
 	}},
 	{name: "a webhook's secret", fragment: "#/webhooks", visible: "#add-webhook", act: func(b browser) {
 		url, _ := b.startEndpoint()

@@ -25,6 +25,9 @@ type sharedChromium struct {
 
 var chromium sharedChromium
 
+// insecureHost is a name for 127.0.0.1 whose pages aren't a secure context, like those of a node that is reached over plain HTTP.
+const insecureHost = "insecure-node"
+
 // get returns the context of the running Chromium. After a failed start or a crash, it starts another one.
 func (c *sharedChromium) get(t *testing.T) context.Context {
 	t.Helper()
@@ -38,6 +41,7 @@ func (c *sharedChromium) get(t *testing.T) context.Context {
 		chromedp.ExecPath(testbin.Require(t, "chromium", "chromium")),
 		chromedp.StartTimeout(testwait.Timeout), // the default of 30 s is too short for a start on a busy machine
 		chromedp.DisableGPU,                     // emulating a GPU costs more CPU than drawing without one
+		chromedp.Flag("host-resolver-rules", "MAP "+insecureHost+" 127.0.0.1"), chromedp.Flag("no-proxy-server", true),
 		chromedp.Flag("disable-software-rasterizer", true), chromedp.WindowSize(1180, 900), chromedp.Flag("accept-lang", "en"))
 	allocator, stop := chromedp.NewExecAllocator(context.Background(), options...)
 	ctx, _ := chromedp.NewContext(allocator) // it ends with the allocator
@@ -68,7 +72,18 @@ func (f *fixture) browse(n *cluster.Node, path string) browser {
 	f.t.Helper()
 	ctx, cancel := context.WithTimeout(chromium.get(f.t), 5*testwait.Timeout)
 	f.t.Cleanup(cancel)
-	ctx, cancel = chromedp.NewContext(ctx, chromedp.WithNewBrowserContext()) // with its own window, storage and connections
+	return f.openTab(ctx, n.URL()+path, chromedp.WithNewBrowserContext()) // with its own window, storage and connections
+}
+
+// newTab opens a URL in another tab, which shares this tab's storage and connections.
+func (b browser) newTab(url string) browser {
+	b.t.Helper()
+	return b.openTab(b.ctx, url)
+}
+
+func (f *fixture) openTab(parent context.Context, url string, options ...chromedp.ContextOption) browser {
+	f.t.Helper()
+	ctx, cancel := chromedp.NewContext(parent, options...)
 	f.t.Cleanup(cancel)
 
 	f.must(chromedp.Listen(ctx, func(event any) {
@@ -81,7 +96,7 @@ func (f *fixture) browse(n *cluster.Node, path string) browser {
 			}
 		}
 	}))
-	f.must(chromedp.Do(ctx, chromedp.Navigate(n.URL()+path))) // the tab lives as long as the context of the first step
+	f.must(chromedp.Do(ctx, chromedp.Navigate(url))) // the tab lives as long as the context of the first step
 	return browser{f, ctx}
 }
 

@@ -193,9 +193,10 @@ func TestConsoleEditsEverySetting(t *testing.T) {
 	f.must(f.Client().PatchSettings(waitCtx(t), c, map[string]any{"device_name": "Changed elsewhere"}))
 	b.run(chromedp.SetValue("#proxy", "socks5://ana:secret@proxy.invalid:1080"))
 	save("general")
-	b.run(chromedp.Click("#mark_read"), chromedp.Click("#reject_calls"), chromedp.SendKeys("#reject_calls_text", "Please write."),
-		chromedp.SetValue("#pause_bot_minutes", "45"))
+	b.run(chromedp.Click("#mark_read"), chromedp.Click("#reject_calls"), chromedp.SendKeys("#reject_calls_text", "Please write."))
 	save("incoming")
+	b.run(chromedp.SetValue("#pause_bot_minutes", "45"), chromedp.SetValue("#bot_turns_per_hour", "25"))
+	save("bot")
 	b.run(chromedp.Click("#keep_active"), chromedp.SetValue("#expected_phone", "+54 9 11 0000-0001"))
 	save("linking")
 	b.run(chromedp.SetValue("#send_pace_ms", "1.001"), chromedp.SetValue("#outbox_pace_ms", "10"),
@@ -212,7 +213,7 @@ func TestConsoleEditsEverySetting(t *testing.T) {
 		"history": "recent", "mark_read": true, "reject_calls": true, "reject_calls_text": "Please write.", "send_pace_ms": 1001,
 		"outbox_pace_ms": 10000, "new_chats_per_day": 40, "link_previews": true, "sending_hours": {"from": "09:00", "to": "24:00",
 		"timezone": "Europe/Madrid", "days": ["mon", "tue", "wed", "thu", "fri", "sat"]}, "opt_out_keywords": ["STOP", "no, thanks"],
-		"keep_active": false, "expected_phone": "5491100000001",
+		"keep_active": false, "expected_phone": "5491100000001", "bot_turns_per_hour": 25,
 		"opt_in_keywords": ["START"], "opt_out_reply": "Goodbye.", "reply_after_opt_out": true, "pause_bot_minutes": 45}`), &want))
 	f.mustDo(n, "GET", "/session/settings", c, nil, 200, &got)
 	for name := range defaults { // a new setting fails here until the console has a field for it

@@ -85,7 +85,7 @@ func prepareChat(b browser, ops *cluster.Client) {
 }
 
 // A user opens a chat, quotes a message in a reply, sees the reply being read, and finds a message by a word. Opening the chat sends no
-// read receipt, and markup in a name or a text stays text.
+// read receipt, but replying does. Markup in a name or a text stays text.
 func TestInboxReadsRepliesAndSearches(t *testing.T) {
 	t.Parallel()
 	f := joinShared(t, cluster.SQLite, 1)
@@ -106,6 +106,9 @@ func TestInboxReadsRepliesAndSearches(t *testing.T) {
 	b.run(chromedp.WaitVisible(`#chats [aria-label="Unread messages: 2"]`), chromedp.Click("#chats a"))
 	b.waitText("messages", markup)
 	wantNoElements()
+	if b.hasReadReceipt(asked) {
+		t.Error("opening the chat sent a read receipt")
+	}
 
 	b.run(chromedp.Click(bubble(asked)+" .inbox-reply"), chromedp.WaitVisible("#composer .inbox-quote"),
 		chromedp.SendKeys("#reply", reply+kb.Enter))
@@ -116,9 +119,7 @@ func TestInboxReadsRepliesAndSearches(t *testing.T) {
 	f.must(f.Emulator.Read(waitCtx(t), f.ana, phone.ReadRequest{IDs: []string{got.ID}, Type: "read"}))
 	b.run(chromedp.WaitVisible(bubble(got.ID) + ` [aria-label="Read"]`))
 	b.waitScript(`document.getElementById("reply").value === ""`)
-	if b.hasReadReceipt(asked) {
-		t.Error("opening the chat sent a read receipt")
-	}
+	testwait.Eventually(t, "the read receipt after the reply", func() bool { return b.hasReadReceipt(asked) })
 
 	b.run(chromedp.SendKeys("#inbox-search", "AZUC"), chromedp.Click(`//*[@id="chats"]//mark[.="azúc"]`),
 		chromedp.WaitVisible(bubble(asked)+".target"))

@@ -1,7 +1,7 @@
 // How chats, people and messages are identified. A person has up to two addresses: a phone number and a LID.
 
 /** @import {ChatMessage as Message} from "#api" */
-/** @typedef {{chat: string, phone?: string | null, lid?: string | null}} Addressed A chat, a message or an event's payload. */
+/** @typedef {{chat?: string, phone?: string | null, lid?: string | null}} Addressed A chat, a message or an event's payload. */
 
 const phoneSuffix = "@s.whatsapp.net";
 
@@ -37,7 +37,7 @@ export const personAddresses = ({phone, lid}) => [phone && phone + phoneSuffix, 
  * chatAddresses returns the JIDs of the chat that an item belongs to.
  * @param {Addressed} item
  */
-export const chatAddresses = item => isGroup(item.chat) ? [item.chat] : [item.chat, ...personAddresses(item)];
+export const chatAddresses = item => item.chat && isGroup(item.chat) ? [item.chat] : [item.chat ?? [], personAddresses(item)].flat();
 
 /** @param {Message} message */
 export const authorOf = message => message.from_me ? "me" : message.lid ?? message.from;

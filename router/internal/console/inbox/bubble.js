@@ -21,7 +21,10 @@ import {textBelowCards} from "./timeline.js";
  * @property {(address: string) => string} linkTo
  * @property {(id: string) => void} goTo
  * @property {((message: Message) => void) | null} reply
+ * @property {((message: Message) => void) | null} revoke
  */
+
+const revokeWindow = 60 * 3_600_000; // WhatsApp doesn't delete older messages for everyone
 
 const marks = [
   {icon: "clock", label: t("Pending|message")},
@@ -54,6 +57,7 @@ export function Summary({message}) {
 export function Bubble(props) {
   const {message: m, startsRun, isTarget, context} = props;
   const showsSender = m.is_group && !m.from_me, failed = m.from_me && m.ack === -1;
+  const canRevoke = m.from_me && !m.revoked && !failed && Date.now() - Date.parse(m.timestamp) < revokeWindow;
   const classes = [m.from_me ? "out" : "in", startsRun && "first", showsSender && "indented", isTarget && "target", failed && "failed"];
   return html`<li class="inbox-message ${classes.filter(Boolean).join(" ")}" data-id=${m.id}>
     ${showsSender && startsRun && html`<${Avatar} name=${m.name} seed=${authorOf(m)} />`}
@@ -78,6 +82,8 @@ export function Bubble(props) {
     </div>
     ${context.reply && !m.revoked && !failed && html`<${Button} kind="ghost" small icon="reply" class="inbox-reply" label=${t("Reply")}
       onClick=${() => context.reply?.(m)} />`}
+    ${context.revoke && canRevoke && html`<${Button} kind="ghost" small icon="trash" class="inbox-delete" label=${t("Delete for everyone")}
+      onClick=${() => context.revoke?.(m)} />`}
   </li>`;
 }
 

@@ -7,6 +7,7 @@ import {Avatar, Badge, Button, Empty, ErrorState, Loading, Notice, SearchInput, 
 import {isGroup, messageKey, typedNumber} from "./addresses.js";
 import {DeliveryMark, Summary} from "./bubble.js";
 import {chatTitle, listTime, senderName} from "./labels.js";
+import {Notifications} from "./notifications.js";
 import {Older} from "./scroll.js";
 import {excerpt, plainText} from "./text.js";
 import {currentText, isViewOnce} from "./timeline.js";
@@ -21,26 +22,27 @@ const streams = {
   reconnecting: {tone: "warn", label: t("Reconnecting…")},
 };
 
-/** @param {Props & {stream: keyof streams, messageID: string, onNewChat: (() => void) | null}} props */
-export function ChatList({inbox, linkTo, stream, messageID, onNewChat}) {
+/** @param {Props & {me: Me, stream: keyof streams, messageID: string, onNewChat: (() => void) | null}} props */
+export function ChatList({me, inbox, linkTo, stream, messageID, onNewChat}) {
   const [typed, setTyped] = useState(inbox.query), query = useDebounced(typed.trim(), 300);
-  useEffect(() => inbox.filter(query, inbox.unreadOnly), [query]);
+  useEffect(() => inbox.filter(query, inbox.shown), [query]);
   const {chats, hits} = inbox, number = typedNumber(inbox.query);
   const status = streams[chats.error ? "reconnecting" : stream];
-  const filters = [{value: "all", label: t("All|chats")}, {value: "unread", label: t("Unread")}];
+  const filters = [
+    {value: "all", label: t("All|chats")},
+    {value: "unread", label: t("Unread")},
+    {value: "needs_person", label: t("Needs a person"), count: inbox.needingPerson.length || undefined},
+  ];
   return html`<section class="inbox-list" aria-label=${t("Chats")} onKeyDown=${moveFocus}>
     <div class="inbox-tools">
       <div class="inbox-bar" role="search">
         <${SearchInput} id="inbox-search" label=${t("Search chats and messages")} maxlength="100" value=${typed} onInput=${setTyped} />
         ${onNewChat && html`<${Button} id="new-chat" icon="edit" label=${t("New chat")} onClick=${onNewChat} />`}
       </div>
-      ${!hits && html`<div class="inbox-bar">
-        <${Segmented} id="chat-filter" label=${t("Chats")} options=${filters} value=${inbox.unreadOnly ? "unread" : "all"}
-          onChange=${(/** @type {string} */ value) => inbox.filter(inbox.query, value === "unread")} />
-        <${Badge} id="stream" role="status" tone=${status.tone}>${status.label}<//>
-      </div>`}
+      ${!hits && html`<${Segmented} id="chat-filter" label=${t("Chats")} options=${filters} value=${inbox.shown}
+        onChange=${(/** @type {import("./client.js").Filter} */ value) => inbox.filter(inbox.query, value)} />`}
     </div>
-    <div class="inbox-scroll" id="chats" key="${inbox.query} ${inbox.unreadOnly}">
+    <div class="inbox-scroll" id="chats" key="${inbox.query} ${inbox.shown}">
       ${(chats.indexing || hits?.indexing) && html`<${Notice}>${t("Older messages are still being indexed.")}<//>`}
       ${hits && chats.items.length > 0 && html`<h3>${t("Chats")}</h3>`}
       <${Rows} list=${chats} automatic=${!hits} more=${t("Show more chats")}>
@@ -54,13 +56,17 @@ export function ChatList({inbox, linkTo, stream, messageID, onNewChat}) {
       ${[chats, hits].every(list => !list || list.loaded && !list.cursor && list.items.length === 0) && html`<${NothingFound} inbox=${inbox}
         action=${number && onNewChat && html`<${Button} href=${linkTo(number)}>${t("Write to +{number}", {number})}<//>`} />`}
     </div>
+    <div class="inbox-bar inbox-status">
+      <${Notifications} me=${me} inbox=${inbox} />
+      <${Badge} id="stream" role="status" tone=${status.tone}>${status.label}<//>
+    </div>
   </section>`;
 }
 
 /** moveFocus lets the arrow keys go from the search field through the rows. @param {KeyboardEvent & {currentTarget: HTMLElement}} e */
 function moveFocus(e) {
   if (e.isComposing || e.key !== "ArrowDown" && e.key !== "ArrowUp") return;
-  const stops = [.../** @type {NodeListOf<HTMLElement>} */ (e.currentTarget.querySelectorAll("input, .inbox-row"))];
+  const stops = [.../** @type {NodeListOf<HTMLElement>} */ (e.currentTarget.querySelectorAll("#inbox-search, .inbox-row"))];
   const at = stops.findIndex(stop => stop === e.target);
   if (at < 0) return;
   e.preventDefault();
@@ -83,7 +89,8 @@ function NothingFound({inbox, action}) {
       ${t("Search by name, phone number, message ID, or words of a message.")}
     <//>`;
   }
-  if (inbox.unreadOnly) return html`<${Empty} icon="check-circle" title=${t("No unread chats")} />`;
+  if (inbox.shown === "needs_person") return html`<${Empty} icon="check-circle" title=${t("No chat needs a person")} />`;
+  if (inbox.shown === "unread") return html`<${Empty} icon="check-circle" title=${t("No unread chats")} />`;
   return html`<${Empty} title=${t("No chats yet")}>${t("Messages that this account sends and receives appear here.")}<//>`;
 }
 
@@ -98,7 +105,8 @@ function ChatRow({chat, inbox, linkTo}) {
     <span class="inbox-preview">
       <span class="inbox-line grow">
         ${chat.account_phone && html`<span class="text-warn">${t("Previous number")} ·</span>`}
-        ${chat.bot_paused_until && html`<span class="text-warn">${t("Bot paused")} ·</span>`}
+        ${chat.needs_person_since ? html`<span class="text-bad">${t("Needs a person")} ·</span>`
+          : chat.bot_paused_until && html`<span class="text-warn">${t("Bot paused")} ·</span>`}
         ${draft ? html`<span class="text-warn">${t("Draft")} ·</span><bdi class="truncate">${draft.slice(0, 300)}</bdi>` : html`
           <${DeliveryMark} message=${last} />
           ${chat.is_group && !last.from_me && html`<span class="inbox-author truncate"><bdi>${senderName(last)}</bdi>:</span>`}

@@ -1,27 +1,32 @@
 // The requests that the inbox makes for one account.
-import {hasStatus, request, send} from "../lib/api.js";
+import {hasStatus, nullOn, request, send} from "../lib/api.js";
 
 /** @import {Page} from "./pagedlist.js" */
 /** @import {Chat, ChatMessage as Message, OutboxItem} from "#api" */
+/** @typedef {"all" | "unread" | "needs_person"} Filter */
 
 const escape = encodeURIComponent;
 
 export class Client {
-  /** @param {string} cliente */
-  constructor(cliente) { this.cliente = cliente; }
+  /** @param {string} cliente @param {boolean} hasOptOuts whether the API key can use the opt-out list */
+  constructor(cliente, hasOptOuts) {
+    this.cliente = cliente;
+    this.hasOptOuts = hasOptOuts;
+  }
 
-  /** @param {string} q @param {boolean} unread @param {string | null} cursor @returns {Promise<Page<Chat>>} */
-  chats(q, unread, cursor) { return this.#page("chats", "chats", {q, unread, cursor, limit: 30}); }
+  /** @param {string} q @param {Filter} filter @param {string | null} cursor @returns {Promise<Page<Chat>>} */
+  chats(q, filter, cursor, limit = 30) {
+    return this.#page("chats", "chats", {q, unread: filter === "unread", needs_person: filter === "needs_person", cursor, limit});
+  }
 
   /** unread returns the number of unread messages, or at least 100. */
   async unread() {
-    /** @type {Page<Chat>} */
-    const page = await this.#page("chats", "chats", {unread: true, limit: 100});
+    const page = await this.chats("", "unread", null, 100);
     return page.items.reduce((sum, chat) => sum + chat.unread, 0);
   }
 
   /** chat returns one chat, or null if it has no messages. @param {string} jid @returns {Promise<Chat | null>} */
-  async chat(jid) { return (await this.chats(jid, false, null)).items[0] ?? null; }
+  async chat(jid) { return (await this.chats(jid, "all", null)).items[0] ?? null; }
 
   /** @param {string} chat @param {string | null} cursor @returns {Promise<Page<Message>>} */
   messages(chat, cursor) { return this.#page(`chats/${escape(chat)}/messages`, "messages", {cursor, limit: 50}); }
@@ -66,6 +71,18 @@ export class Client {
 
   /** @param {string} chat */
   markRead(chat) { return request("POST", `chats/${escape(chat)}/read`, {cliente: this.cliente, body: {}}); }
+
+  /** revoke deletes a message for everyone. @param {Message} m */
+  revoke(m) { return request("DELETE", `messages/${escape(m.id)}`, {cliente: this.cliente, query: {chat: m.chat}}); }
+
+  /** optOut returns a person's opt-out, or null. @param {string} jid @returns {Promise<import("#api").OptOut | null>} */
+  optOut(jid) { return request("GET", `opt-outs/${escape(jid)}`, {cliente: this.cliente}).catch(nullOn(404)); }
+
+  /** @param {string} jid */
+  addOptOut(jid) { return request("PUT", `opt-outs/${escape(jid)}`, {cliente: this.cliente}); }
+
+  /** @param {string} chat @param {number} minutes */
+  pauseBot(chat, minutes) { return request("PUT", `chats/${escape(chat)}/bot-pause`, {cliente: this.cliente, body: {minutes}}); }
 
   /** @param {string} chat */
   resumeBot(chat) { return request("DELETE", `chats/${escape(chat)}/bot-pause`, {cliente: this.cliente}); }

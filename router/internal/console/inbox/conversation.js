@@ -1,5 +1,5 @@
 // The state of the open chat.
-import {chatAddresses, jidOf, messageKey} from "./addresses.js";
+import {chatAddresses, isGroup, jidOf, messageKey} from "./addresses.js";
 import {PagedList} from "./pagedlist.js";
 import {Store} from "./store.js";
 
@@ -17,6 +17,8 @@ export class Conversation extends Store {
   stale = false;
   /** @type {import("#api").OutboxItem[]} The chat's items that are waiting or have failed. */
   unsent = [];
+  /** @type {import("#api").OptOut | null} */
+  optOut = null;
   /** @type {Set<string>} The IDs of messages that events have changed. */
   #changedIDs = new Set();
   /** @type {Set<string>} The IDs on the newest page, which a refresh brings up to date without further requests. */
@@ -33,6 +35,7 @@ export class Conversation extends Store {
     this.#client = client;
     this.address = address;
     this.chat = chat;
+    this.canOptOut = client.hasOptOuts && !isGroup(address);
     this.messages = new PagedList(async cursor => {
       const page = await client.messages(address, cursor);
       if (!cursor) this.#newestIDs = new Set(page.items.map(m => m.id));
@@ -83,6 +86,7 @@ export class Conversation extends Store {
     const [newest] = this.messages.items;
     // The name and the unread count are secondary, so a failure keeps the previous ones.
     this.chat = newest ? await this.#client.chat(newest.chat).catch(() => this.chat) : null;
+    if (this.canOptOut) this.optOut = await this.#client.optOut(jidOf(this.address)).catch(() => this.optOut);
     this.changed();
   }
 

@@ -15,7 +15,7 @@ import {useStore} from "./store.js";
 import {Thread} from "./thread.js";
 
 const eventTypes = "message,message.sent,message.ack,message.edited,message.revoked,message.reaction,message.undecryptable,poll.vote," +
-  "group.update,outbox.failed";
+  "group.update,outbox.failed,contact.opted_out,contact.opted_in,chat.needs_person";
 
 /**
  * Drafts by account and chat. They survive a visit to another view, and end when the user signs out.
@@ -29,13 +29,13 @@ export default function InboxTab(props) {
   const inbox = useMemo(() => {
     const ofUser = drafts.get(me) ?? new Map();
     drafts.set(me, ofUser);
-    return new Inbox(new Client(cliente), ofUser);
+    return new Inbox(new Client(cliente, !me.isChatLimited), ofUser);
   }, [me, cliente]);
   return me.may("read") ? html`<${Panes} ...${props} inbox=${inbox} />` : html`<${SendOnly} inbox=${inbox} />`;
 }
 
 /** @param {TabProps & {inbox: Inbox}} props */
-function Panes({inbox, me, cliente, account, path: [address = "", messageID = ""]}) {
+function Panes({inbox, me, cliente, account, query, path: [address = "", messageID = ""]}) {
   useStore(inbox);
   useUnreadInTitle(inbox.unread);
   const stream = useEvents(cliente, eventTypes, e => inbox.notice(e.payload), () => inbox.invalidate());
@@ -54,6 +54,11 @@ function Panes({inbox, me, cliente, account, path: [address = "", messageID = ""
   }, [inbox]);
   useLayoutEffect(() => inbox.open(address), [inbox, address]);
 
+  const wantsNeedsPerson = query.get("needs_person") === "true";
+  useLayoutEffect(() => {
+    if (wantsNeedsPerson) inbox.filter(inbox.query, "needs_person");
+  }, [inbox, wantsNeedsPerson]);
+
   // On a narrow screen, going back replaces the conversation with the list, so the focus returns to the row that opened it.
   const {conversation} = inbox, openRow = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => {
@@ -69,7 +74,7 @@ function Panes({inbox, me, cliente, account, path: [address = "", messageID = ""
     navigate(linkTo(number));
   }
   return html`<div class="inbox fill ${conversation ? "open" : ""}" id="inbox">
-    <${ChatList} inbox=${inbox} linkTo=${linkTo} stream=${stream} messageID=${messageID} onNewChat=${ask} />
+    <${ChatList} me=${me} inbox=${inbox} linkTo=${linkTo} stream=${stream} messageID=${messageID} onNewChat=${ask} />
     ${conversation ? html`<${Thread} key=${conversation.address} inbox=${inbox} conversation=${conversation} linkTo=${linkTo}
       messageID=${address === conversation.address ? messageID : ""} account=${account} maySend=${maySend} />` : html`
       <div class="inbox-thread wide-only">

@@ -7,7 +7,7 @@ import {Draft} from "./draft.js";
 import {PagedList} from "./pagedlist.js";
 import {Store} from "./store.js";
 
-/** @import {Client} from "./client.js" */
+/** @import {Client, Filter} from "./client.js" */
 /** @import {Chat, ChatMessage as Message} from "#api" */
 
 const burstInterval = 500; // milliseconds between refreshes while events keep arriving
@@ -21,9 +21,14 @@ export class Inbox extends Store {
   /** Whether an event stream reports changes. */
   live = false;
   query = "";
-  unreadOnly = false;
+  /** @type {Filter} */
+  shown = "all";
   /** The number of unread messages in all chats. It is kept current while refreshes are paused, because the tab's title shows it. */
   unread = 0;
+  /** @type {Chat[]} Up to 100 chats that need a person. They are kept current too. */
+  needingPerson = [];
+  /** @type {import("./notifier.js").Notifier | null} It is set while this tab shows the account's notifications. */
+  notifier = null;
   /** @type {PagedList<Message> | null} The messages that match the query, if there is one. */
   hits = null;
   /** @type {Conversation | null} */
@@ -55,14 +60,16 @@ export class Inbox extends Store {
     while (!signal.aborted) {
       this.#stale = false;
       if (!this.paused) await Promise.all([this.chats.refresh(), this.conversation?.stale && this.conversation.refresh()]);
-      await this.#countUnread();
+      await this.#count();
+      await this.notifier?.check().catch(() => {}); // the next check catches up
       await sleep(burstInterval, signal);
       if (!this.#stale && !signal.aborted) await this.#idle();
     }
   }
 
-  async #countUnread() {
+  async #count() {
     this.unread = await this.client.unread().catch(() => this.unread);
+    this.needingPerson = await this.client.chats("", "needs_person", null, 100).then(page => page.items, () => this.needingPerson);
     this.changed();
   }
 
@@ -94,12 +101,12 @@ export class Inbox extends Store {
 
   /**
    * @param {string} query
-   * @param {boolean} unreadOnly
+   * @param {Filter} shown
    */
-  filter(query, unreadOnly) {
-    if (query === this.query && unreadOnly === this.unreadOnly) return;
+  filter(query, shown) {
+    if (query === this.query && shown === this.shown) return;
     this.query = query;
-    this.unreadOnly = unreadOnly;
+    this.shown = shown;
     this.chats = this.#chatList();
     this.hits = query ? this.#hitList() : null;
     this.chats.refresh();
@@ -134,11 +141,31 @@ export class Inbox extends Store {
   /** @param {string} address */
   #draftKey(address) { return `${this.client.cliente} ${jidOf(address)}`; }
 
-  /** @param {Conversation} conversation */
+  /**
+   * send sends a chat's draft, and marks the chat as read unless the draft is scheduled. It rejects only if the marking fails, because the
+   * draft keeps its own error.
+   * @param {Conversation} conversation
+   */
   async send(conversation) {
-    const sent = await this.draftFor(conversation.address).send(conversation.address, (body, key) => this.client.send(body, key));
-    await this.#refreshAfterWrite(conversation); // a failed message is part of the chat too
-    return sent;
+    const draft = this.draftFor(conversation.address);
+    const isAnswer = !draft.content.sendAt && conversation.messages.items.some(m => !m.from_me);
+    const sent = await draft.send(conversation.address, (body, key) => this.client.send(body, key));
+
+    if (sent && isAnswer) await this.markRead(conversation);
+    else await this.#refreshAfterWrite(conversation); // a failed message is part of the chat too
+  }
+
+  /** @param {Conversation} conversation @param {Message} message */
+  async revoke(conversation, message) {
+    await this.client.revoke(message);
+    conversation.notice({chat: message.chat, refers_to: message}); // the message may be on an older page
+    await this.#refreshAfterWrite(conversation);
+  }
+
+  /** @param {Conversation} conversation */
+  async addOptOut(conversation) {
+    await this.client.addOptOut(jidOf(conversation.address));
+    await conversation.refresh();
   }
 
   /** cancel cancels an outbox item. @param {Conversation} conversation @param {string} id */
@@ -150,6 +177,12 @@ export class Inbox extends Store {
     await this.#refreshAfterWrite(conversation);
   }
 
+  /** @param {Conversation} conversation @param {number} minutes */
+  async pauseBot(conversation, minutes) {
+    await this.client.pauseBot(conversation.address, minutes);
+    await this.#refreshAfterWrite(conversation);
+  }
+
   /** @param {Conversation} conversation */
   async resumeBot(conversation) {
     await this.client.resumeBot(conversation.address);
@@ -158,18 +191,20 @@ export class Inbox extends Store {
 
   /** @param {Conversation} conversation */
   async #refreshAfterWrite(conversation) {
-    await Promise.all([conversation.refresh(), this.chats.refresh(), this.#countUnread()]);
+    await Promise.all([conversation.refresh(), this.chats.refresh(), this.#count()]);
     // The chat may be on an older page of the list, which a refresh doesn't cover.
     const current = conversation.chat, listed = this.chats.items.find(chat => conversation.is(chat));
-    if (current && listed && listed.unread !== current.unread) {
-      await this.chats.reload(listed, () => this.client.chat(current.chat).then(chat => this.unreadOnly && !chat?.unread ? null : chat));
-    }
+    if (!current || !listed) return;
+
+    const belongs = this.query || {all: true, unread: current.unread, needs_person: current.needs_person_since}[this.shown];
+    await this.chats.reload(listed, async () => belongs ? this.client.chat(current.chat) : null);
   }
 
   #chatList() {
-    const query = typedNumber(this.query) ?? this.query, unreadOnly = this.unreadOnly && !query;
+    const query = typedNumber(this.query) ?? this.query;
+    const shown = query ? "all" : this.shown;
     const list = new PagedList(async cursor => {
-      const page = await this.client.chats(query, unreadOnly, cursor);
+      const page = await this.client.chats(query, shown, cursor);
       page.items.forEach(chat => this.#remember(chat));
       return page;
     }, chat => chat.lid ?? chat.chat, chat => messageKey(chat.last_message));

@@ -1,13 +1,12 @@
 // The open conversation: its header, its messages and the reply box.
-import {formatCount, formatTime} from "../lib/format.js";
 import {useLoad} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {Fragment, html, useLayoutEffect, useRef, useState} from "../lib/preact.js";
-import {Avatar, Button, confirm, Dialog, Empty, ErrorState, Loading, Notice, toast} from "../lib/ui.js";
-import {isGroup, phoneOf} from "./addresses.js";
+import {Button, confirm, Dialog, Empty, ErrorState, Loading, Notice, toast} from "../lib/ui.js";
 import {Bubble} from "./bubble.js";
 import {Composer, isTouchScreen} from "./composer.js";
-import {chatTitle, dayLabel, numberOf} from "./labels.js";
+import {Header, Notices} from "./header.js";
+import {dayLabel, numberOf, summary} from "./labels.js";
 import {ItemBubble} from "./queued.js";
 import {Older, useScrollAnchor} from "./scroll.js";
 import {useStore} from "./store.js";
@@ -38,16 +37,22 @@ export function Thread(props) {
     /** @type {HTMLElement | null | undefined} */ (section.current?.querySelector(first))?.focus({preventScroll: true});
   }, []);
 
+  /** @param {import("#api").ChatMessage} message */
+  const revoke = message => confirm({
+    title: t("Delete this message for everyone?"), text: summary(message).text, action: t("Delete for everyone"),
+    run: () => inbox.revoke(conversation, message),
+  });
   const names = profileNames(messages.items), own = [`${account?.phone}@s.whatsapp.net`, account?.lid];
   /** @type {import("./bubble.js").Context} */
   const context = {
     client: inbox.client, linkTo, goTo: target.goTo,
     nameOf: jid => own.includes(jid) ? t("You") : inbox.chatAt(jid)?.name || names.get(jid) || numberOf(jid),
     reply: maySend ? quoted => draft.edit({quoted}) : null,
+    revoke: maySend ? revoke : null,
   };
   function send() {
     scroll.toEnd();
-    return inbox.send(conversation);
+    return inbox.send(conversation).catch(() => toast(t("The message was sent, but the read receipts weren't."), {error: true}));
   }
   /** @param {string} id */
   const cancel = id => confirm({
@@ -62,10 +67,7 @@ export function Thread(props) {
 
   return html`<section class="inbox-thread" ref=${section} aria-labelledby="chat-title">
     <${Header} ...${props} />
-    ${chat?.bot_paused_until && html`<${Notice} id="bot-pause"
-      action=${maySend && html`<${Button} small onClick=${() => inbox.resumeBot(conversation)}>${t("Hand back to the bot")}<//>`}>
-      ${t("The bot is paused in this chat until {time}.", {time: formatTime(chat.bot_paused_until)})}
-    <//>`}
+    <${Notices} ...${props} />
     ${messages.loaded && messages.error && html`<${Notice} tone="warn" role="alert" title=${t("This view may be out of date.")}>
       ${messages.error.message}
     <//>`}
@@ -92,7 +94,7 @@ export function Thread(props) {
     ${maySend && html`<${Composer} draft=${draft} onSend=${send} />`}
     ${target.distant && html`<${Dialog} wide title=${dayLabel(target.distant.timestamp)} onClose=${() => target.goTo("")}
       description=${t("This message is too far back to show with the rest of the conversation.")}>
-      <ol class="plain"><${Bubble} message=${target.distant} startsRun isTarget context=${{...context, reply: null}} /></ol>
+      <ol class="plain"><${Bubble} message=${target.distant} startsRun isTarget context=${{...context, reply: null, revoke: null}} /></ol>
     <//>`}
   </section>`;
 }
@@ -117,21 +119,6 @@ function useTarget({inbox, conversation, messageID}, scroll) {
     if (data && !data.distant) scroll.toMessage(wanted.id);
   }, [data, error]);
   return {id: wanted.id, distant: data?.distant, goTo: (/** @type {string} */ id) => setWanted({id})};
-}
-
-/** @param {Props} props */
-function Header({inbox, conversation, maySend, linkTo}) {
-  const {address, chat} = conversation, group = isGroup(address), unread = chat?.unread ?? 0;
-  return html`<header class="inbox-header">
-    <${Button} kind="ghost" icon="arrow-left" class="narrow-only" href=${linkTo()} label=${t("Back to the chats")} />
-    <${Avatar} name=${group ? null : chat?.name} seed=${chat?.lid ?? address} icon=${group ? "users" : "user"} />
-    <div class="grow">
-      <h2 id="chat-title" class="truncate"><bdi>${chatTitle(address, chat)}</bdi></h2>
-      ${chat?.name && html`<small>${group ? t("Group") : numberOf(address, chat.phone ?? phoneOf(address))}</small>`}
-    </div>
-    ${maySend && unread > 0 && html`<${Button} small icon="checks" onClick=${() => inbox.markRead(conversation)}
-      title=${t("Sends read receipts. Unread messages: {n}", {n: formatCount(unread)})}>${t("Mark as read")}<//>`}
-  </header>`;
 }
 
 /** Status shows what there is to say above the oldest loaded message. @param {{conversation: Conversation}} props */
