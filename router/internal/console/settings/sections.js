@@ -102,7 +102,7 @@ export const sections = [{
     <//>
     <${Field} label=${t("Bot replies per chat and hour")} optional
       hint=${t("Stops endless exchanges with other bots. Beyond the limit, the bot is paused for a day and the chat needs a person.")}>
-      ${input("bot_turns_per_hour", s.bot_turns_per_hour || null, {type: "number", min: 0, placeholder: t("No limit")})}
+      ${input("bot_turns_per_hour", s.bot_turns_per_hour || null, {type: "number", min: 0, max: 1000, placeholder: t("No limit")})}
     <//>`,
   read: data => ({
     pause_bot_minutes: Number(data.get("pause_bot_minutes")),
