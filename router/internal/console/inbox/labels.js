@@ -59,16 +59,13 @@ const kindsByField = [
 /** fieldKind returns the kind of content that a field of a message holds. @param {keyof Message} field */
 export const fieldKind = field => kindsByField.find(([name]) => name === field)?.[1];
 
-/** displayText returns the node's description of a message, if it has one. @param {Message & {display_text?: string}} m */
-export const displayText = m => m.display_text ?? "";
-
 /** absence says why a message's content can't be shown, or returns null if it can. @param {Message} m @returns {Kind | null} */
 export function absence(m) {
   if (m.revoked) return {icon: "ban", label: t("This message was deleted.")};
   if (isViewOnce(m)) return {icon: "phone", label: t("View-once message. Open it on the phone.")};
   if (currentText(m) || m.media || kindsByField.some(([field]) => m[field])) return null;
   if (m.reason) return {icon: "phone", label: t("This message is only available on the phone.")};
-  return {icon: "phone", label: displayText(m) || t("Unsupported message. Open it on the phone.")};
+  return {icon: "phone", label: m.display_text || t("Unsupported message. Open it on the phone.")};
 }
 
 /** kindOfType returns the kind of an outbox item that isn't plain text. @param {string} type */

@@ -1,7 +1,7 @@
 // Decides which chats get a browser notification. It compares lists of chats, because most tabs have no event stream.
 import {t} from "../lib/i18n.js";
 import {href, navigate} from "../lib/route.js";
-import {chatTitle, displayText, summary} from "./labels.js";
+import {chatTitle} from "./labels.js";
 
 /** @import {Chat, ChatMessage as Message} from "#api" */
 
@@ -60,7 +60,7 @@ export class Notifier {
     this.#announced.set(keyOf(chat), message?.id);
     if (document.hasFocus() && conversation?.is(chat)) return;
 
-    const body = message && (displayText(message) || summary(message).text).slice(0, maxBodyLength);
+    const body = message?.display_text?.slice(0, maxBodyLength);
     const options = {body, tag: `${client.cliente} ${keyOf(chat)}`, renotify: true}; // replaces the chat's previous notification
     const notification = new Notification(title, options);
     notification.onclick = () => {
