@@ -171,7 +171,8 @@ func TestChats(t *testing.T) {
 		_, rest, _ := strings.Cut(body, `"next_cursor":"`)
 		return strings.TrimSuffix(rest, `"}`)
 	}
-	const annotations = `,"from_me":false,"edited":null,"revoked":null,"reactions":[],"ack":null,"ack_name":null}`
+	const annotations = `,"from_me":false,"edited":null,"revoked":null,"reactions":[],"ack":null,"ack_name":null,` +
+		`"display_text":"[Message that only the phone can show]"}`
 	first := get("/chats?limit=1", 200, `{"chats":[{"chat":"111@s.whatsapp.net","phone":"111","lid":null,"name":null,"is_group":false,`+
 		`"last_message":{"id":"M3","chat":"111@s.whatsapp.net","phone":"111"`+annotations+`,"unread":2}],"next_cursor":"`)
 	get("/chats?limit=1&cursor="+next(first), 200, `"M2"`)

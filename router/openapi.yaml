@@ -10838,6 +10838,7 @@ components:
               description: >-
                 `text`, `image`, `video`, `audio`, `voice`, `document`, `sticker`, `location`, `contact`, `poll`, `unknown`, or WhatsApp's
                 name for a less common type.
+            display_text: {type: string, description: "Only in a burst: the message as a phone shows it at the time of the attempt."}
     MessageSentPayload:
       description: A message that the account sent.
       allOf:
@@ -11374,13 +11375,7 @@ components:
         messages:
           type: array
           description: "The payloads of the `message` events, oldest first: at least 1 and at most 50."
-          items:
-            allOf:
-              - {$ref: "#/components/schemas/IncomingMessagePayload"}
-              - type: object
-                required: [display_text]
-                properties:
-                  display_text: {type: string, description: "The message as a phone shows it now, as in `GET /chats/{chat}/messages`."}
+          items: {$ref: "#/components/schemas/IncomingMessagePayload"}
     WebhookTestPayload: {description: An empty object., type: object}
     QuotedMessage:
       description: A message that another one refers to.

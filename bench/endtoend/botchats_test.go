@@ -113,7 +113,7 @@ var botTranscripts = map[string]func(c *botChat){
 		c.must(c.Emulator.SetRequestPolicy(waitCtx(c.t), cluster.NumberOf(c.c), phone.RequestPolicy{Ignore: true}))
 		c.sends(phone.SendRequest{Text: "This never reaches the bot", Unreadable: phone.Unavailable})
 		second.andReplies("Saturday, then")
-		c.modelIsTold("Friday\n[Message that can't be decrypted yet]\nSorry, Saturday").andReplies("Saturday it is")
+		c.modelIsTold("Friday\n[Message that can't be decrypted]\nSorry, Saturday").andReplies("Saturday it is")
 		c.phoneShows("Saturday it is")
 	},
 

@@ -26,7 +26,6 @@ type Display struct {
 
 // typeLabels names each type of message. The label is empty where the text says everything.
 var typeLabels = map[string]string{
-	"":          "Message that can't be decrypted yet",
 	TypeUnknown: onlyOnPhone,
 
 	"text": "", "template": "", "highlyStructured": "", "interactive": "", "buttons": "", "list": "", "richResponse": "",
@@ -62,6 +61,8 @@ func (d *Display) Text() string {
 	switch {
 	case d.Deleted:
 		return label("Deleted message")
+	case d.Type == "" && d.Reason != "":
+		return label("Message that can't be decrypted")
 	case d.ViewOnce:
 		return label("View-once message, which only the phone can show")
 	}

@@ -10,7 +10,7 @@ import (
 
 func TestEveryKindOfMessageHasADescription(t *testing.T) {
 	for field, k := range kinds {
-		if _, ok := typeLabels[k.typ]; !ok {
+		if _, ok := typeLabels[k.typ]; !ok && k.typ != "" {
 			t.Errorf("typeLabels lacks %q, the type of %s", k.typ, field)
 		}
 	}
@@ -24,7 +24,7 @@ func TestDisplayText(t *testing.T) {
 		{`"type":"image","caption":"secret","media":{},"view_once":true`, "[View-once message, which only the phone can show]"},
 		{`"type":"image","media":{},"OmitFile":true`, ""},
 		{`"type":"voice","media":{"seconds":1}`, "[Voice note: 1 second]"},
-		{`"reason":"damaged"`, "[Message that can't be decrypted yet]"},
+		{`"reason":"damaged"`, "[Message that can't be decrypted]"},
 		{`"type":"interactive"`, "[Message that only the phone can show]"},
 		{`"type":"sendPayment","text":"Paid"`, "[Payment notice, unverified]\nPaid"},
 		{`"type":"requestPayment","payment":{"amount":2500000,"currency":"COP"}`, "[Payment request: 2500000 COP]"},

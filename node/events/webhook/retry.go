@@ -152,10 +152,10 @@ func (p policy) early(d delivery, start time.Time) delivery {
 	return d
 }
 
-// blame returns a delivery as it is after the endpoint has accepted another event. A 503 blames no event: a bot whose model is down still
+// blame returns a delivery as it is after the endpoint has accepted another event. A 503 blames no burst: a bot whose model is down still
 // accepts the bursts that need no answer.
 func blame(d delivery, now time.Time) delivery {
-	hasFailed := d.Attempts > 0 && d.Status != http.StatusTooManyRequests
+	hasFailed := (d.Attempts > 0 || d.misses > 0 && !d.IsBurst()) && d.Status != http.StatusTooManyRequests
 	if d.blamed.IsZero() && hasFailed && now.Sub(d.firstFailure()) <= blameWindow {
 		d.blamed = now
 	}
