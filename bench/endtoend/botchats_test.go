@@ -44,6 +44,35 @@ var botTranscripts = map[string]func(c *botChat){
 		c.phoneShows("Booked for 8")
 	},
 
+	"an edit after the reply": func(c *botChat) {
+		table := c.writes("A table for 3")
+		c.writes("At 9")
+		c.modelIsTold("A table for 3\nAt 9").andReplies("Booked for 3")
+		c.phoneShows("Booked for 3")
+
+		time.Sleep(time.Second) // WhatsApp's times are whole seconds
+		c.edits(table, "A table for 8")
+		c.modelIsTold("[No earlier messages]", "Booked for 3", "[Edited]\nA table for 8\nAt 9").andReplies("Now for 8")
+		c.phoneShows("Booked for 3", "Now for 8")
+	},
+
+	"a hidden number": func(c *botChat) {
+		c.must(c.Emulator.HideNumber(waitCtx(c.t), c.ana))
+		c.writes("Hi")
+		c.modelIsTold("Hi").andReplies("Hello")
+		c.phoneShows("Hello")
+	},
+
+	"the account is offline": func(c *botChat) {
+		c.must(c.Client().Command(waitCtx(c.t), "POST", "/session/stop", c.c))
+		c.sendInbound(c.c, "A cake")
+		last := c.sendInbound(c.c, "Cancel it")
+		c.must(c.Client().Command(waitCtx(c.t), "POST", "/session/start", c.c))
+		c.waitEventOf(c.c, last)
+		c.modelIsTold("A cake\nCancel it").andReplies("Canceled")
+		c.phoneShows("Canceled")
+	},
+
 	"ads, statuses and products": func(c *botChat) {
 		about := func(context string) {
 			c.sendsRaw(`{"extendedTextMessage":{"text":"How much?","contextInfo":{` + context + `}}}`)
@@ -153,7 +182,7 @@ var botTranscripts = map[string]func(c *botChat){
 
 	"the customer asks for a person": func(c *botChat) {
 		c.writes("A human, please")
-		c.modelIsTold("A human, please").andReplies("One moment. [PERSON]")
+		c.modelIsTold("A human, please").andReplies("<think>I should hand over.</think>\nOne moment. **[PERSON]**")
 		c.waitBody(c.c, "/chats?needs_person=true", `"needs_person_since":"2`)
 		c.writes("Hello?")
 		c.phoneShows("One moment.")

@@ -37,15 +37,15 @@ type burstRecorder struct {
 }
 
 // addBotWebhook creates a webhook with bursts that skips paused chats.
-func (f *outboxFixture) addBotWebhook(quietSeconds int) *burstRecorder {
+func (f *outboxFixture) addBotWebhook(quietSeconds int, otherEvents ...string) *burstRecorder {
 	f.t.Helper()
 	r := &burstRecorder{t: f.t}
 	server := httptest.NewServer(r)
 	f.t.Cleanup(server.Close)
 
 	f.call("POST", "/webhooks", object{
-		"url": server.URL, "events": []string{"message"}, "burst": object{"quiet_seconds": quietSeconds}, "unless_bot_paused": true,
-		"signature": "github", "timeout_seconds": 60,
+		"url": server.URL, "events": append(otherEvents, "message"), "burst": object{"quiet_seconds": quietSeconds},
+		"unless_bot_paused": true, "signature": "github", "timeout_seconds": 60,
 	}, http.StatusCreated, &r.webhook)
 	return r
 }
@@ -60,6 +60,7 @@ func (r *burstRecorder) ServeHTTP(w http.ResponseWriter, request *http.Request) 
 
 	r.mu.Lock()
 	switch i := slices.IndexFunc(r.bursts, func(other burst) bool { return other.ID == b.ID }); {
+	case b.Event == "message.edited":
 	case b.Event != "message.burst", i >= 0 && !slices.Equal(r.bursts[i].Payload.Messages, b.Payload.Messages):
 		r.t.Errorf("got %s, want a new burst or an exact repetition", body)
 	case i < 0:

@@ -83,7 +83,7 @@ func (f *outboxFixture) startGuideBot(command []string, quietSeconds int, modelU
 	f.t.Cleanup(port.Close)
 	address := fmt.Sprint("http://127.0.0.1:", port.Number())
 
-	recorder := f.addBotWebhook(quietSeconds)
+	recorder := f.addBotWebhook(quietSeconds, "message.edited")
 	recorder.respondWith(proxyTo(func() string { return address }))
 	bot := process.New(process.Spec{
 		Name: "bot", Path: command[0], Args: command[1:], Log: filepath.Join(f.t.TempDir(), "bot.log"),

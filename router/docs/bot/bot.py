@@ -3,6 +3,7 @@
 import hmac
 import json
 import os
+import re
 import time
 import uuid
 from collections.abc import Callable
@@ -55,9 +56,26 @@ def answer(event: Object) -> None:
         whatsapp(account, f"PUT /chats/{burst['chat']}/bot-pause", {"minutes": 1440, "needs_person": True})
 
 
+def answer_edit(event: Object) -> None:
+    """Answer again if the customer has edited a message after the bot's last reply. A burst covers any other edit."""
+    edit = event["payload"]
+    latest = latest_messages(str(event["cliente_id"]), edit["chat"])
+    ids = [m["id"] for m in latest]
+    if edit["from_me"] or edit["refers_to"]["id"] not in ids:
+        return
+
+    if latest[0].get("origin") == "api" and latest[0]["timestamp"] < edit["timestamp"]:
+        since = latest[: ids.index(edit["refers_to"]["id"]) + 1]
+        answer({**event, "payload": {"chat": edit["chat"], "messages": [m for m in reversed(since) if not m["from_me"]]}})
+
+
+def latest_messages(account: str, chat: str) -> list[Object]:
+    return list(json.loads(whatsapp(account, f"GET /chats/{chat}/messages?limit=20"))["messages"])
+
+
 def read_chat(account: str, burst: Object) -> list[Object]:
     """Return the chat as it is now, ending with the burst's messages."""
-    latest = json.loads(whatsapp(account, f"GET /chats/{burst['chat']}/messages?limit=20"))["messages"]
+    latest = latest_messages(account, burst["chat"])
     members = {m["id"]: m for m in burst["messages"]}
     if any(gets_own_reply(m) for m in takewhile(lambda m: m["id"] not in members, latest)):
         raise NoReplyNeeded
@@ -105,7 +123,10 @@ def complete(account: str, messages: list[Object]) -> str:
             turns.append({"role": role, "content": text})
 
     completion = model("/chat/completions", json.dumps({"model": env["CHAT_MODEL"], "messages": turns}).encode(), "application/json", 40)
-    return str(completion["choices"][0]["message"]["content"] or "").strip()
+
+    # Some models think aloud before they reply, or emphasize the marker.
+    reply = str(completion["choices"][0]["message"]["content"] or "").split("</think>")[-1].strip()
+    return re.sub(r"[*_`]*\[PERSON][*_`]*", HANDOVER, reply)
 
 
 def describe(account: str, message: Object) -> str:
@@ -211,6 +232,8 @@ class Webhook(BaseHTTPRequestHandler):
         try:
             if event["event"] == "message.burst":
                 answer(event)
+            elif event["event"] == "message.edited":
+                answer_edit(event)
         except NoReplyNeeded:
             pass
         except Exception as error:

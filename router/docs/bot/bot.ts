@@ -10,6 +10,7 @@ type Message = {
   timestamp: string
   type?: string
   from_me: boolean
+  origin?: string
   display_text: string
   media: { url: string | null } | null
   revoked?: object | null
@@ -18,7 +19,8 @@ type Message = {
   bot_paused_until?: string
 }
 type Burst = { chat: string; messages: Message[] }
-type BurstEvent = { id: string; event: string; cliente_id: number; payload: Burst }
+type BurstEvent = { id: string; event: 'message.burst'; cliente_id: number; payload: Burst }
+type EditEvent = { id: string; event: 'message.edited'; cliente_id: number; payload: Message & { refers_to: { id: string } } }
 type Completion = { choices: { message: { content: string | null } }[] }
 type CallOptions = { body?: object; key?: string; seconds?: number; beforeRetry?: () => Promise<unknown> }
 
@@ -55,9 +57,23 @@ async function answer({ id, cliente_id: account, payload: burst }: BurstEvent): 
   }
 }
 
+/** Answers again if the customer has edited a message after the bot's last reply. A burst covers any other edit. */
+async function answerEdit({ id, cliente_id, payload: edit }: EditEvent): Promise<void> {
+  const latest = await latestMessages(cliente_id, edit.chat)
+  const at = latest.findIndex(m => m.id === edit.refers_to.id)
+  if (edit.from_me || at < 0 || latest[0].origin !== 'api' || latest[0].timestamp >= edit.timestamp) return
+
+  const messages = latest.slice(0, at + 1).filter(m => !m.from_me).reverse()
+  await answer({ id, event: 'message.burst', cliente_id, payload: { chat: edit.chat, messages } })
+}
+
+async function latestMessages(account: number, chat: string): Promise<Message[]> {
+  return JSON.parse(await (await whatsapp(account, `GET /chats/${chat}/messages?limit=20`)).text()).messages
+}
+
 /** Returns the chat as it is now, ending with the burst's messages. */
 async function readChat(account: number, burst: Burst): Promise<Message[]> {
-  const latest: Message[] = JSON.parse(await (await whatsapp(account, `GET /chats/${burst.chat}/messages?limit=20`)).text()).messages
+  const latest = await latestMessages(account, burst.chat)
   const isMember = (m: Message) => burst.messages.some(member => member.id === m.id)
   if (until(latest, isMember).some(getsOwnReply)) throw new NoReplyNeeded()
 
@@ -108,7 +124,9 @@ async function complete(account: number, messages: Message[]): Promise<string> {
 
   const request = new Blob([JSON.stringify({ model: env.CHAT_MODEL, messages: turns })], { type: 'application/json' })
   const { choices } = await model<Completion>('/chat/completions', request, 40)
-  return choices[0].message.content?.trim() ?? ''
+
+  // Some models think aloud before they reply, or emphasize the marker.
+  return (choices[0].message.content ?? '').replace(/^.*<\/think>/s, '').trim().replace(/[*_`]*\[PERSON][*_`]*/g, handover)
 }
 
 /** Holds recent transcripts and carts, which each later turn needs again. */
@@ -195,9 +213,10 @@ createServer(async (request, response) => {
       return response.writeHead(401).end("BOT_SECRET is not this webhook's secret")
     }
 
-    const event: BurstEvent = JSON.parse(body.toString())
+    const event: BurstEvent | EditEvent | { event: 'message' } = JSON.parse(body.toString())
     if (event.event === 'message') return response.writeHead(400).end('The webhook needs the field burst')
     if (event.event === 'message.burst') await answer(event)
+    if (event.event === 'message.edited') await answerEdit(event)
     response.writeHead(204).end()
   } catch (error) {
     if (error instanceof NoReplyNeeded) return response.writeHead(204).end()
