@@ -53,7 +53,7 @@ def answer(event: Object) -> None:
     reply = {"to": burst["chat"], "message": text.replace(HANDOVER, "").strip() or FALLBACK, "markdown": True, "unless_bot_paused": True}
     whatsapp(account, "POST /send", reply, key=event["id"], before_retry=lambda: read_chat(account, burst))
     if HANDOVER in text:
-        whatsapp(account, f"PUT /chats/{burst['chat']}/bot-pause", {"minutes": 1440, "needs_person": True})
+        whatsapp(account, f"PUT /chats/{burst['chat']}/bot-pause", {"minutes": 60, "needs_person": True})
 
 
 def answer_edit(event: Object) -> None:
@@ -236,8 +236,11 @@ class Webhook(BaseHTTPRequestHandler):
                 answer_edit(event)
         except NoReplyNeeded:
             pass
+        except Unavailable as error:
+            self.log_error("%r", error)
+            return self.send_error(503, explain=repr(error))
         except Exception as error:
-            self.send_error(503 if isinstance(error, Unavailable) else 500, explain=repr(error))  # The burst is delivered again.
+            self.send_error(500, explain=repr(error))  # The burst is delivered again, but less often than after a 503.
             raise
         self.send_response(204)
         self.end_headers()

@@ -53,7 +53,7 @@ async function answer({ id, cliente_id: account, payload: burst }: BurstEvent): 
   const body = { to: burst.chat, message: text.replaceAll(handover, '').trim() || fallback, markdown: true, unless_bot_paused: true }
   await whatsapp(account, 'POST /send', { body, key: id, beforeRetry: () => readChat(account, burst) })
   if (text.includes(handover)) {
-    await whatsapp(account, `PUT /chats/${burst.chat}/bot-pause`, { body: { minutes: 1440, needs_person: true } })
+    await whatsapp(account, `PUT /chats/${burst.chat}/bot-pause`, { body: { minutes: 60, needs_person: true } })
   }
 }
 
