@@ -16,7 +16,7 @@ STATIC  := GOGC=$(TOOL_GC) CGO_ENABLED=0 $(GO) build -trimpath -ldflags "$(LDFLA
 
 .PHONY: build programs install release release-test run demo fidelity signatures cloud-client check-api test test-all newest check
 .PHONY: $(BIN)/session-manager $(BIN)/whatsapp-emulator test-deps fuzz check-macos
-.PHONY: check-typescript check-n8n n8n-package test-n8n clients mcp-clients licenses bench secrets
+.PHONY: check-typescript check-python check-n8n n8n-package test-n8n clients mcp-clients licenses bench secrets
 .PHONY: test-programs test-raced test-unraced test-alone json-quick json-raced json-unraced json-alone coverage
 .PHONY: image image-minimal compose-test unit clean
 
@@ -96,6 +96,15 @@ check-typescript:
 	cd router/docs/bot && npm ci --loglevel=error && npm run --silent check
 	cd router/internal/console && npm ci --loglevel=error && npm run --silent check
 
+# Checks the Python programs that have type annotations with ruff and mypy.
+TYPED_PYTHON := router/docs/bot/bot.py router/docs/bot/test_bot.py bench/interop/openapi/spellings.py
+check-python:
+	deploy/install.sh python
+	python3 -m venv $(BIN)/python-lint
+	$(BIN)/python-lint/bin/pip install -q --disable-pip-version-check --only-binary :all: -r bench/interop/openapi/lint-requirements.txt
+	$(BIN)/python-lint/bin/ruff check --no-cache $(TYPED_PYTHON)
+	$(BIN)/python-lint/bin/mypy --cache-dir $(BIN)/mypy --ignore-missing-imports $(TYPED_PYTHON)
+
 # Checks the n8n node with n8n's linter, tsc in strict mode and its unit tests. Needs Node.js 20 and npm.
 check-n8n:
 	deploy/install.sh npm
@@ -127,9 +136,6 @@ check-api: build
 	deploy/install.sh python
 	python3 -m venv $(BIN)/schemathesis
 	$(BIN)/schemathesis/bin/pip install -q --disable-pip-version-check --only-binary :all: --require-hashes -r bench/interop/openapi/requirements.txt
-	$(BIN)/schemathesis/bin/pip install -q --disable-pip-version-check --only-binary :all: -r bench/interop/openapi/lint-requirements.txt
-	$(BIN)/schemathesis/bin/ruff check --no-cache bench/interop/openapi/spellings.py
-	$(BIN)/schemathesis/bin/mypy --cache-dir $(BIN)/mypy bench/interop/openapi/spellings.py
 	cd bench/interop/openapi/client && mkdir -p generated && \
 		$(GO) tool oapi-codegen -generate types,client -package generated -o generated/client.go ../../../../router/openapi.yaml && \
 		$(GO) build -o $(CURDIR)/$(BIN)/api-client .
