@@ -11362,7 +11362,7 @@ components:
     MessageBurstPayload:
       description: The messages of a burst.
       type: object
-      required: [chat, from, phone, lid, name, is_group, text, display_text, messages]
+      required: [chat, from, phone, lid, name, is_group, text, messages]
       properties:
         chat: {type: string, description: "The address to pass as `to` in `POST /send`."}
         from: {type: string, description: The sender's JID.}
