@@ -216,7 +216,10 @@ func TestErasureCoversTheFormOfTheNumberThatAnAgentTyped(t *testing.T) {
 	t.Parallel()
 	b := startForBridge(t, oneNode(cluster.SQLite)).withBridge(true)
 	conversation := b.desk.StartConversation(1, fakechatwoot.Contact{Phone: "+" + withoutNine(b.ana)})
-	b.waitStatus(b.answer(deskMessage{Conversation: conversation, Content: "Your order is here"}), "delivered", "")
+
+	// Only a message that hasn't left keeps the number as it was typed.
+	b.closeHours()
+	b.answer(deskMessage{Conversation: conversation, Content: "Your order is here"})
 
 	b.call("DELETE", "/contacts/"+b.ana+"/data", nil, 204, nil)
 	for _, table := range []string{"chatwoot_messages", "chatwoot_contacts"} {
