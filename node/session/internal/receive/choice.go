@@ -117,7 +117,11 @@ func (rc *Receiver) readQuestion(ctx context.Context, id string) (q question, er
 		if err != nil || part == nil {
 			return q, err
 		}
-		q.Kind, q.Offset, q.Options = part.Kind, part.Offset, slices.Concat(part.Options, q.Options)
+
+		q.Kind = part.Kind
+		q.Offset = part.Offset
+		q.Numbers = part.Numbers // later parts count up
+		q.Options = slices.Concat(part.Options, q.Options)
 		q.messages = append(slices.Repeat([]string{id}, len(part.Options)), q.messages...)
 		id = part.Follows
 	}
