@@ -1,6 +1,7 @@
 package endtoend_test
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -13,6 +14,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"session-manager/bench/emulator/phone"
+	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/testwait"
@@ -61,7 +63,7 @@ func (f *historyFixture) progress() historyProgress {
 	return details.History
 }
 
-// waitProgress waits until the import is done or has that many messages. The timeout applies to each chunk.
+// waitProgress waits until the import is done or has that many messages. On a busy machine, one chunk can take minutes.
 func (f *historyFixture) waitProgress(imported int) historyProgress {
 	f.t.Helper()
 	for {
@@ -69,7 +71,10 @@ func (f *historyFixture) waitProgress(imported int) historyProgress {
 		if p.State == "done" || p.Imported >= imported {
 			return p
 		}
-		testwait.Eventually(f.t, fmt.Sprintf("progress after %+v", p), func() bool { return f.progress() != p })
+		f.must(testkit.Await(testCtx(f.t), "the next chunk", func(context.Context) (bool, string, error) {
+			time.Sleep(200 * time.Millisecond) // frequent requests would slow the import
+			return f.progress() != p, fmt.Sprint(p), nil
+		}))
 	}
 }
 
