@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"log/slog"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/bubble"
 	"session-manager/router/call"
 	"session-manager/router/keys"
 )
@@ -25,7 +25,7 @@ func (s stalledAudit) PutAuditEntry(_ context.Context, entry account.AuditEntry)
 }
 
 func TestBusyTenantsLeaveRoomForOtherAuditEntries(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		const slots = 8
 		store := stalledAudit{written: make(chan string)}
 		h := New(Config{MaxAuditWrites: slots, Log: slog.New(slog.DiscardHandler), Stores: func() Stores { return Stores{Audit: store} }})
