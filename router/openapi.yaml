@@ -6741,7 +6741,7 @@ components:
       properties:
         minutes: {type: integer, minimum: 1, maximum: 43200}
         needs_person:
-          type: boolean
+          type: [boolean, "null"]
           description: Whether to mark the chat until a person writes or hands it back. `false` doesn't remove an earlier mark.
     BotPause:
       type: object
@@ -9082,7 +9082,7 @@ components:
           minimum: 0
           maximum: 120
         unless_bot_paused:
-          type: boolean
+          type: [boolean, "null"]
           description: Whether to show nothing, and respond with `BOT_PAUSED` or `RECIPIENT_OPTED_OUT`, if a send with this field would.
     Subgroup:
       type: object
@@ -9196,7 +9196,8 @@ components:
           type: [boolean, "null"]
           description: Whether the account goes online for five minutes a day, so that WhatsApp keeps it linked. On by default.
         expected_phone:
-          type: [string, integer, "null"]
+          type: [string, "null"]
+          pattern: "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){6,14})?$"
           description: The only number that can be linked, with its country code. `null` allows any.
         pause_bot_minutes:
           type: [integer, "null"]
