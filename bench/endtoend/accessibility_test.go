@@ -104,7 +104,7 @@ var accessibleViews = []accessibleView{
 			chromedp.WaitVisible("dialog [role=alert]"))
 	}},
 	{name: "opt-outs", fragment: "#/accounts/51/optouts", visible: "#add-opt-outs", act: func(b browser) {
-		b.run(chromedp.Click("#add-opt-outs"), chromedp.SendKeys("dialog textarea", "5491100000078"), chromedp.Click("dialog [type=submit]"),
+		b.run(chromedp.Click("#add-opt-outs"), chromedp.SendKeys("dialog textarea", "5491155500178"), chromedp.Click("dialog [type=submit]"),
 			chromedp.WaitVisible("#opt-outs table"), chromedp.WaitNotPresent("dialog"))
 	}},
 	{name: "webhooks", fragment: "#/accounts/51/webhooks", visible: ".webhooks-failed", prepare: prepareDeadLetter},
