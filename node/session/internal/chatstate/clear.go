@@ -2,6 +2,7 @@ package chatstate
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -36,19 +37,43 @@ func (s *Service) buildClear(
 	if err != nil {
 		return nil, err
 	}
-	cut, ok := parseCutoff(request.MessageID)
-	if !ok { // the first patch of the first attempt
-		cut = cutoffOf(messages)
-		request.MessageID = cut.String()
+	entries, err := s.Sync.Read(ctx, appstate.WAPatchRegularHigh, clearMutation(c, command, nil).Index...)
+	if err != nil {
+		return nil, err
 	}
-	m := clearMutation(c, command, cut.messageRange(c, messages))
-	if request.Duplicate {
-		entries, err := s.Sync.Read(ctx, appstate.WAPatchRegularHigh, m.Index...)
-		if err != nil || len(entries) > 0 && covers(clearedRange(newest(entries)), clearedRange(m.Value)) {
-			return nil, err
-		}
+	current := newest(entries)
+
+	first, ok := parseClearAttempt(request.MessageID)
+	if !ok {
+		first = clearAttempt{cut: cutoffOf(messages), previous: current.GetTimestamp()}
+		request.MessageID = first.String()
 	}
-	return []appstate.MutationInfo{m}, request.Put(ctx)
+
+	covered := first.cut.messageRange(c, messages)
+	if request.Duplicate && current.GetTimestamp() != first.previous && covers(clearedRange(current), covered) {
+		return nil, nil
+	}
+	return []appstate.MutationInfo{clearMutation(c, command, covered)}, request.Put(ctx)
+}
+
+// clearAttempt is what the first attempt stores with the request.
+type clearAttempt struct {
+	cut cutoff
+	// previous is the timestamp of the entry that the request replaces, or 0. That entry may cover the same messages, so a retry must not
+	// take it for its own.
+	previous int64
+}
+
+// clearAttemptFormat is the stored form of a clearAttempt. Requests of releases before 1.0 lack the last number.
+const clearAttemptFormat = "range:%d:%d:%d"
+
+func (a clearAttempt) String() string {
+	return fmt.Sprintf(clearAttemptFormat, a.cut.unix, a.cut.sequence, a.previous)
+}
+
+func parseClearAttempt(text string) (a clearAttempt, ok bool) {
+	parsed, _ := fmt.Sscanf(text, clearAttemptFormat, &a.cut.unix, &a.cut.sequence, &a.previous)
+	return a, parsed >= 2
 }
 
 // clearMutation returns the mutation that clears or deletes a chat. Files that the phone has saved to its gallery stay there.

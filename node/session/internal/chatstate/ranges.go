@@ -3,7 +3,6 @@ package chatstate
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"time"
 
 	"go.mau.fi/whatsmeow/proto/waCommon"
@@ -37,9 +36,6 @@ type cutoff struct {
 	sequence int64 // the highest sequence number, which separates the messages of that second from later ones
 }
 
-// cutoffFormat is the stored form of a cutoff.
-const cutoffFormat = "range:%d:%d"
-
 // cutoffOf returns the cutoff that covers these messages. Without any, it is the present, because the phone may have messages that the
 // event log doesn't.
 func cutoffOf(messages []account.Event) (cut cutoff) {
@@ -50,13 +46,6 @@ func cutoffOf(messages []account.Event) (cut cutoff) {
 		cut = cutoff{max(cut.unix, m.At.Unix()), max(cut.sequence, m.Sequence)}
 	}
 	return cut
-}
-
-func (cut cutoff) String() string { return fmt.Sprintf(cutoffFormat, cut.unix, cut.sequence) }
-
-func parseCutoff(text string) (cut cutoff, ok bool) {
-	_, err := fmt.Sscanf(text, cutoffFormat, &cut.unix, &cut.sequence)
-	return cut, err == nil
 }
 
 // messageRange returns the range up to the cutoff. Its time has a resolution of one second, so it also lists the messages of the last one.
