@@ -110,6 +110,10 @@ func (t *target) checkFreeFor(ctx context.Context, uuid string) error {
 	return t.checkEmpty(ctx)
 }
 
+// formerTables are created by one migration of the schema and removed by a later one. A run that is killed in between leaves them, beside
+// birth, which the first migration creates.
+var formerTables = []string{"notes", "deliveries", "dead_letters"}
+
 // checkEmpty returns an error if the target has rows or foreign tables, or if a node is about to use it.
 func (t *target) checkEmpty(ctx context.Context) error {
 	tables, err := t.tables(ctx)
@@ -117,9 +121,12 @@ func (t *target) checkEmpty(ctx context.Context) error {
 		return err
 	}
 	for _, name := range tables {
-		if _, ours := schema.Find(name); !ours {
+		_, isCurrent := schema.Find(name)
+		isFormer := slices.Contains(formerTables, name) && slices.Contains(tables, "birth")
+		if !isCurrent && !isFormer {
 			return fmt.Errorf("%w (it has the table %s)", ErrTargetNotEmpty, name)
 		}
+
 		var hasRows bool
 		if err := t.conn.QueryRow(ctx, "SELECT EXISTS (SELECT FROM "+quote(name)+")").Scan(&hasRows); err != nil {
 			return err
