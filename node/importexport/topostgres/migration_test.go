@@ -96,9 +96,9 @@ func TestTargetWithOtherDataIsUntouched(t *testing.T) {
 	t.Parallel()
 	t.Run("another application", func(t *testing.T) {
 		f := fixtureFor(t, newFixture(t).File, databases.URL(t))
-		f.exec(f.to, "CREATE TABLE notes (id int)") // an early version of our schema had this name too
-		f.wantRunFails("it has the table notes")
-		f.want(f.to, "SELECT tablename FROM pg_tables WHERE schemaname = 'public'", "notes")
+		f.exec(f.to, "CREATE TABLE deliveries (id int)") // an early version of our schema had this name too
+		f.wantRunFails("it has the table deliveries")
+		f.want(f.to, "SELECT tablename FROM pg_tables WHERE schemaname = 'public'", "deliveries")
 		f.wantUsable(true, false)
 	})
 	t.Run("another cluster", func(t *testing.T) {

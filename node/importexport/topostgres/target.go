@@ -112,7 +112,7 @@ func (t *target) checkFreeFor(ctx context.Context, uuid string) error {
 
 // formerTables are created by one migration of the schema and removed by a later one. A run that is killed in between leaves them, beside
 // birth, which the first migration creates.
-var formerTables = []string{"notes", "deliveries", "dead_letters"}
+var formerTables = []string{"deliveries", "dead_letters"}
 
 // checkEmpty returns an error if the target has rows or foreign tables, or if a node is about to use it.
 func (t *target) checkEmpty(ctx context.Context) error {

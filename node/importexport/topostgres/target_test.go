@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"session-manager/node/store/migrations"
+	"session-manager/node/store/schema"
 )
 
 // A run that is killed while it creates the tables leaves the target at an earlier version of the schema.
@@ -41,7 +42,10 @@ func TestFormerTablesAreListed(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, match := range removal.FindAllStringSubmatch(string(text), -1) {
-			removed = append(removed, cmp.Or(match[1], match[2]))
+			name := cmp.Or(match[1], match[2])
+			if _, isRecreated := schema.Find(name); !isRecreated {
+				removed = append(removed, name)
+			}
 		}
 	}
 
