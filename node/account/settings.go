@@ -37,7 +37,8 @@ type Settings struct {
 	// BotTurnsPerHour limits how often a bot may answer in one chat. With 0, there is no limit.
 	BotTurnsPerHour int `json:"bot_turns_per_hour,omitempty"`
 
-	Rules SendingRules `json:"sending_rules,omitzero"`
+	// Rules is never omitted, so that resetting the last known rule doesn't delete those of a later release.
+	Rules SendingRules `json:"sending_rules"`
 
 	// NoKeepActive keeps the account from going online once a day. It is the inverse of the API's keep_active.
 	NoKeepActive bool `json:"no_keep_active,omitempty"`

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"session-manager/node/account"
+	"session-manager/node/store/database"
 	"session-manager/node/store/seal"
 )
 
@@ -33,13 +34,13 @@ func decode(ctx context.Context, sealer *seal.Sealer, columns account.Settings, 
 	return stored.Settings, nil
 }
 
-// encode returns the value of the column settings.
-func encode(w seal.Write, set account.Settings) (string, error) {
+// encode returns the value of the column settings, which keeps the unknown fields of its previous value.
+func encode(w seal.Write, previous string, set account.Settings) (string, error) {
 	stored := storedSettings{Settings: set}
 	if w.Seals() && set.Proxy != "" {
 		stored.Proxy, stored.SealedProxy = "", w.Seal(sealedColumn, []byte(set.Proxy))
 	}
-	text, err := json.Marshal(stored)
+	text, err := database.RewriteJSON([]byte(previous), stored)
 	return string(text), err
 }
 
@@ -54,7 +55,7 @@ func Reseal(ctx context.Context, w seal.Write, text string) (converted string, c
 	}
 	set, err := decode(ctx, w.Sealer(), account.Settings{}, text)
 	if err == nil {
-		converted, err = encode(w, set)
+		converted, err = encode(w, text, set)
 	}
 	return converted, err == nil, err
 }

@@ -29,17 +29,22 @@ func (s *Store) Settings(ctx context.Context, c ownership.Cliente) (account.Sett
 	return set, s.db.WrapError(err)
 }
 
-func read(ctx context.Context, db *database.Client, sealer *seal.Sealer, c ownership.Cliente) (set account.Settings, err error) {
-	var text string
-	err = db.QueryRow(ctx, "SELECT settings, label, has_opt_outs, has_bot_pauses FROM settings WHERE cliente = $1", int64(c)).
-		Scan(&text, &set.Label, &set.HasOptOuts, &set.HasBotPauses)
+func read(ctx context.Context, db *database.Client, sealer *seal.Sealer, c ownership.Cliente) (account.Settings, error) {
+	columns, text, err := readRow(ctx, db, c)
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
-		return set, nil
+		return columns, nil
 	case err != nil:
-		return set, err
+		return columns, err
 	}
-	return decode(ctx, sealer, set, text)
+	return decode(ctx, sealer, columns, text)
+}
+
+// readRow returns the settings that have their own columns, and the JSON of the others.
+func readRow(ctx context.Context, db *database.Client, c ownership.Cliente) (columns account.Settings, text string, err error) {
+	err = db.QueryRow(ctx, "SELECT settings, label, has_opt_outs, has_bot_pauses FROM settings WHERE cliente = $1", int64(c)).
+		Scan(&text, &columns.Label, &columns.HasOptOuts, &columns.HasBotPauses)
+	return columns, text, err
 }
 
 // Lock locks an account's row of settings until the caller's transaction ends. It creates the row if it is missing, so that other tables
@@ -69,16 +74,22 @@ func (s *Store) ChangeSettings(
 		if err := Lock(ctx, s.db, c); err != nil {
 			return err
 		}
-		if set, err = read(ctx, s.db, w.Sealer(), c); err != nil {
+
+		columns, previous, err := readRow(ctx, s.db, c)
+		if err != nil {
 			return err
 		}
-		before := set
+		if set, err = decode(ctx, w.Sealer(), columns, previous); err != nil {
+			return err
+		}
+
 		if changeErr = change(&set); changeErr != nil {
 			return changeErr
 		}
-		set.HasOptOuts = before.HasOptOuts
-		set.HasBotPauses = before.HasBotPauses
-		text, err := encode(w, set)
+		set.HasOptOuts = columns.HasOptOuts
+		set.HasBotPauses = columns.HasBotPauses
+
+		text, err := encode(w, previous, set)
 		if err != nil {
 			return err
 		}

@@ -40,13 +40,15 @@ func scanRow(row dbutil.Scannable) (r webhookRow, err error) {
 	return r, err
 }
 
-// queryWebhook returns the webhook that a query selects with webhookColumns, or sql.ErrNoRows. It returns errors untranslated.
-func (s *Store) queryWebhook(ctx context.Context, query string, args ...any) (account.Webhook, error) {
-	row, err := scanRow(s.db.QueryRow(ctx, query, args...))
+// readWebhook returns a webhook and the value of its column config, or sql.ErrNoRows. It returns errors untranslated.
+func (s *Store) readWebhook(ctx context.Context, id string) (w account.Webhook, config string, err error) {
+	row, err := scanRow(s.db.QueryRow(ctx, webhookColumns+"WHERE id = $1", id))
 	if err != nil {
-		return account.Webhook{}, err
+		return w, "", err
 	}
-	return s.decodeWebhook(ctx, row)
+
+	w, err = s.decodeWebhook(ctx, row)
+	return w, row.config, err
 }
 
 // queryWebhooks returns the webhooks that a query selects with webhookColumns. It returns errors untranslated.
@@ -111,6 +113,20 @@ func encodeWebhook(write seal.Write, w account.Webhook) (string, error) {
 		return "", err
 	}
 	return sealConfig(write, text)
+}
+
+// rewriteWebhook is like encodeWebhook, but keeps the unknown fields of the column's previous value.
+func rewriteWebhook(ctx context.Context, write seal.Write, previous string, w account.Webhook) (string, error) {
+	config, err := openConfig(ctx, write.Sealer(), previous)
+	if err != nil {
+		return "", err
+	}
+
+	config, err = database.RewriteJSON(config, w)
+	if err != nil {
+		return "", err
+	}
+	return sealConfig(write, config)
 }
 
 func sealConfig(w seal.Write, config []byte) (string, error) {

@@ -63,7 +63,7 @@ func (s *Store) ListWebhooks(ctx context.Context, c ownership.Cliente, offset in
 
 // Webhook returns one webhook, or account.ErrNoWebhook.
 func (s *Store) Webhook(ctx context.Context, id string) (account.Webhook, error) {
-	w, err := s.queryWebhook(ctx, webhookColumns+"WHERE id = $1", id)
+	w, _, err := s.readWebhook(ctx, id)
 	if errors.Is(err, sql.ErrNoRows) {
 		return w, account.ErrNoWebhook
 	}
@@ -181,7 +181,9 @@ func (s *Store) ChangeWebhook(ctx context.Context, id string, change func(*accou
 			changeErr = account.ErrNoWebhook
 			return changeErr // rolls back a key that Begin has created for an erased account
 		}
-		if w, err = s.queryWebhook(ctx, webhookColumns+"WHERE id = $1", id); err != nil {
+
+		var previous string
+		if w, previous, err = s.readWebhook(ctx, id); err != nil {
 			return err
 		}
 		if w.Damaged { // the stored value may still be repaired, for example by restoring its key
@@ -191,7 +193,8 @@ func (s *Store) ChangeWebhook(ctx context.Context, id string, change func(*accou
 		if changeErr = change(&w); changeErr != nil {
 			return changeErr
 		}
-		config, err := encodeWebhook(write, w)
+
+		config, err := rewriteWebhook(ctx, write, previous, w)
 		if err != nil {
 			return err
 		}
