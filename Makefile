@@ -1,7 +1,7 @@
 # .github/CONTRIBUTING.md describes the targets.
 
 GO      ?= go
-# The version comes from the changelog. It is 1.0.0-dev.… until 1.0.0 is released.
+# The version comes from the changelog. It is 1.1.0-dev.… until 1.1.0 is released.
 ifndef VERSION
 VERSION := $(shell deploy/version.sh)
 endif
@@ -169,7 +169,7 @@ export GORACE ?= suppressions='$(CURDIR)/deploy/race-suppressions.txt'
 TEST_BIN := $(abspath $(BIN))/test
 test-programs:
 	@echo "Building the programs. The first build takes some minutes."
-	@GOFLAGS="$$($(GO) env GOFLAGS) -buildvcs=false" $(MAKE) -s build BIN=$(BIN)/test/build VERSION=1.0.0-test
+	@GOFLAGS="$$($(GO) env GOFLAGS) -buildvcs=false" $(MAKE) -s build BIN=$(BIN)/test/build VERSION=1.1.0-test
 	@install -C "$(TEST_BIN)"/build/* "$(TEST_BIN)"
 
 # Many tests wait more than they compute, hence -p and -parallel. GOFLAGS=-count=1 ignores cached results.

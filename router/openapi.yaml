@@ -7890,6 +7890,8 @@ components:
             - `KEY_NOT_FOUND` (404): The cluster has no API key with this name
             - `NODE_NOT_FOUND` (404): The cluster has no node with this name
             - `ORDER_NOT_TAKEN` (503): etcd didn't accept the command
+            - `UPGRADE_INCOMPLETE` (503): The feature needs a release that not all nodes are known to have
+            - `ROLLBACK_KEPT` (409): The feature would prevent a rollback, and a node has `--keep-rollback`
             - `STORY_LIMIT` (429): The account's statuses would reach more than 256 different contacts in 24 hours
             - `STORY_PRIVACY` (409): The status privacy on the phone would change who gets the status or its deletion
             - `STORY_NO_RECIPIENTS` (422): Everyone in `to` was left out of the status; `message` gives the reasons

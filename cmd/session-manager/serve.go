@@ -83,6 +83,7 @@ type serveCmd struct {
 	DrainTimeout      time.Duration `group:"nodes" default:"25s"`
 	DrainGrace        time.Duration `group:"nodes" default:"3s"`
 	Rebalance         int           `group:"nodes" name:"rebalance-rate" default:"5"`
+	KeepRollback      bool          `group:"nodes"`
 
 	LogLevel    slog.Level `group:"logs" default:"info"`
 	LogFormat   string     `group:"logs" default:"text" enum:"text,json"`
@@ -158,7 +159,7 @@ func (c *serveCmd) options(s streams) (app.Options, error) {
 		MaxConnections: c.MaxConnections, MaxConnectionsPerSource: c.MaxConnectionsPerSource, IdleTimeout: c.IdleTimeout,
 		WhatsAppEndpoint: c.WhatsappEndpoint, DeviceName: c.DeviceName, Proxy: c.Proxy,
 		Timing: ownership.DefaultTiming(), DrainTimeout: c.DrainTimeout, DrainGrace: c.DrainGrace, StartRate: c.StartRate,
-		RebalanceRate: c.Rebalance, MaxUnpaired: c.MaxUnpaired, MaxSessions: c.MaxSessions, SendPace: c.SendPace,
+		RebalanceRate: c.Rebalance, KeepRollback: c.KeepRollback, MaxUnpaired: c.MaxUnpaired, MaxSessions: c.MaxSessions, SendPace: c.SendPace,
 		AccessLog: c.AccessLog, RateLimit: c.RateLimit, Retention: c.Retention, EventsRetention: c.Events,
 		Webhooks: c.Webhook.options(), Media: c.Media.options(c.FilesPrivate), Version: version, AccountStorage: int64(c.Storage),
 	}

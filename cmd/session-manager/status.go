@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -31,21 +32,24 @@ func (c *statusCmd) Run(ctx context.Context, s streams) error {
 			Sessions  int    `json:"sessions"`
 			Owned     int    `json:"owned"`
 			VouchedBy string `json:"vouched_by"`
+			Version   string `json:"version"`
 		} `json:"nodes"`
 		Troubles []string `json:"troubles"`
 		Self     struct {
 			WhatsApp string `json:"whatsapp"` // why WhatsApp is unreachable; empty if it is reachable
 		} `json:"self"`
 		Redundancy *redundancyStatus `json:"redundancy"`
+		Rollback   *rollbackStatus   `json:"rollback"`
 	}
 	if err := c.get(ctx, "/cluster", &cluster); err != nil {
 		return err
 	}
 	table := tabwriter.NewWriter(s.out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "NODE\tSTATE\tALIVE\tADDRESS\tSESSIONS\tOWNED\tVOUCHED BY")
+	fmt.Fprintln(table, "NODE\tSTATE\tALIVE\tADDRESS\tSESSIONS\tOWNED\tVOUCHED BY\tVERSION")
 	sessions, owned := 0, 0
 	for _, n := range cluster.Nodes {
-		fmt.Fprintf(table, "%s\t%s\t%v\t%s\t%d\t%d\t%s\n", n.Name, n.State, n.Alive, n.Address, n.Sessions, n.Owned, n.VouchedBy)
+		fmt.Fprintf(table, "%s\t%s\t%v\t%s\t%d\t%d\t%s\t%s\n",
+			n.Name, n.State, n.Alive, n.Address, n.Sessions, n.Owned, n.VouchedBy, cmp.Or(n.Version, "unknown"))
 		sessions, owned = sessions+n.Sessions, owned+n.Owned
 	}
 	total := fmt.Sprintf("%d nodes", len(cluster.Nodes))
@@ -62,10 +66,30 @@ func (c *statusCmd) Run(ctx context.Context, s streams) error {
 	for _, trouble := range cluster.Troubles {
 		fmt.Fprintln(s.out, "TROUBLE on the responding node:", trouble)
 	}
+	if cluster.Rollback != nil {
+		cluster.Rollback.print(s.out)
+	}
 	if cluster.Redundancy != nil {
 		cluster.Redundancy.print(s.out)
 	}
 	return nil
+}
+
+type rollbackStatus struct {
+	Possible bool   `json:"possible"`
+	Release  string `json:"release"`
+	Kept     bool   `json:"kept"`
+}
+
+func (r rollbackStatus) print(out io.Writer) {
+	verdict := "no longer possible (see end-rollback in the audit log)"
+	if r.Kept {
+		verdict = "possible, and kept by --keep-rollback"
+	} else if r.Possible {
+		verdict = "possible, until a feature that needs this release is used"
+	}
+
+	fmt.Fprintf(out, "Rollback to %s: %s\n", r.Release, verdict)
 }
 
 type redundancyStatus struct {

@@ -2,6 +2,9 @@ package account
 
 import "time"
 
+// AuditCommand is the Method of an entry that records a change to the whole database. Its Path names the change.
+const AuditCommand = "COMMAND"
+
 // AuditEntry records a request that changed something, and who made it.
 type AuditEntry struct {
 	ID        string    `json:"id"`

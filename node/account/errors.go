@@ -194,3 +194,11 @@ func (e *IncompleteAlbumError) Unwrap() error { return ownership.ErrUnknownOutco
 // ErrSuspended means that the store is suspended after a restore; see ownership.Restore.
 var ErrSuspended = codes.OnHold.New("the database was restored and is on hold: " +
 	"no account connects and no webhook is called until an operator runs session-manager resume")
+
+// Errors of the version rule. The wrapping error names the feature.
+var (
+	// ErrUpgradeIncomplete means that a node might misread a feature.
+	ErrUpgradeIncomplete = codes.UpgradeIncomplete.New("the cluster's upgrade is incomplete")
+	// ErrRollbackKept means that a feature would lock the previous release out, which the operator has forbidden.
+	ErrRollbackKept = codes.RollbackKept.New("the operator is keeping a rollback possible")
+)

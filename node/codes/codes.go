@@ -289,6 +289,8 @@ var (
 		"The cluster has no API key with this name")
 	NodeNotFound       = add("NODE_NOT_FOUND", 404, "", "The cluster has no node with this name")
 	CommandNotAccepted = add("ORDER_NOT_TAKEN", 503, "", "etcd didn't accept the command")
+	UpgradeIncomplete  = add("UPGRADE_INCOMPLETE", 503, "", "The feature needs a release that not all nodes are known to have")
+	RollbackKept       = add("ROLLBACK_KEPT", 409, "", "The feature would prevent a rollback, and a node has `--keep-rollback`")
 )
 
 // Codes of last_error and of the session.status event, which explain why an account isn't READY.

@@ -46,7 +46,7 @@ type Config struct {
 	MustBeUsed bool
 
 	// migrations.Options describes these fields.
-	Members func(context.Context) (map[string]int, error)
+	Members migrations.ListMembers
 	DataDir string
 	DryRun  bool
 }
@@ -84,6 +84,7 @@ type Store struct {
 	Keys        *admin.Keys
 	Audit       *admin.AuditLog
 	Quarantine  *admin.QuarantineStore
+	Versions    *admin.Versions
 	WebVersions *admin.WebVersions
 
 	Counters *overview.Counters
@@ -129,11 +130,11 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	if db.Kind() == "sqlite" {
 		db.EnableGroupCommit()
 	}
-	return newStore(db, identity, keyring), nil
+	return newStore(db, identity, keyring, cfg.Members), nil
 }
 
 // newStore connects the parts and starts their background writers.
-func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.Keyring) *Store {
+func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.Keyring, members migrations.ListMembers) *Store {
 	s := &Store{
 		DB:          db,
 		Keyring:     keyring,
@@ -165,6 +166,7 @@ func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.
 	s.Pruner = purge.NewPruner(db, s.Webhooks.CountExpired)
 	s.Accounts = admin.NewAccounts(db, s.Webhooks)
 	s.Counters, s.Nodes, s.Problems = overview.NewCounters(db), overview.NewNodes(db), overview.NewProblems(db)
+	s.Versions = admin.NewVersions(db, members, s.Nodes, s.Audit)
 	s.Exporter = dump.NewExporter(db, keyring, s.Contacts)
 	return s
 }

@@ -24,6 +24,9 @@ type Member struct {
 	Wire        int    `json:"wire"`    // version of the peer protocol (peer.Wire)
 	Version     int    `json:"version"` // compatibility version (migrations.Version)
 
+	Release       string `json:"release,omitempty"` // the program's version, which 1.0 doesn't publish
+	KeepsRollback bool   `json:"keep_rollback,omitempty"`
+
 	PeerTLS PeerTLS `json:"peer_tls,omitempty"` // "": unknown
 	PeerCAs string  `json:"peer_cas,omitempty"` // fingerprints of the trusted CAs, separated by spaces
 

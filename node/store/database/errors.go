@@ -34,7 +34,7 @@ func (db *Client) LogFailure(c ownership.Cliente, err error) {
 // message that was never sent.
 func (db *Client) WrapError(err error) error {
 	for _, known := range []error{nil, sql.ErrNoRows, account.ErrStoreUnavailable, account.ErrValueRejected, account.ErrCorrupt,
-		account.ErrDeleted, account.ErrTooManyWebhooks,
+		account.ErrDeleted, account.ErrTooManyWebhooks, account.ErrUpgradeIncomplete, account.ErrRollbackKept,
 		ownership.ErrFenced, ownership.ErrLeaseLost, ownership.ErrReleased, ownership.ErrHandedOver, ownership.ErrNotOwner,
 		ownership.ErrDraining, context.Canceled} {
 		if errors.Is(err, known) {

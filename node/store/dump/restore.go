@@ -82,7 +82,9 @@ func (b *Backups) Resume(ctx context.Context) (wasSuspended bool, err error) {
 
 // audit records a command in the audit log.
 func (b *Backups) audit(ctx context.Context, command string) error {
-	entry := account.AuditEntry{At: time.Now().UTC(), Method: "COMMAND", Path: command, Status: http.StatusOK, Node: b.db.Process.Node}
+	entry := account.AuditEntry{
+		At: time.Now().UTC(), Method: account.AuditCommand, Path: command, Status: http.StatusOK, Node: b.db.Process.Node,
+	}
 	return admin.NewAuditLog(b.db).PutAuditEntry(ctx, entry)
 }
 

@@ -16,8 +16,8 @@ import (
 type Options struct {
 	// MasterKeys is the content of the key file. The upgrade of an encrypted database needs it.
 	MasterKeys *seal.MasterKeys
-	// Members returns the Version of each node that etcd lists, by name.
-	Members func(context.Context) (map[string]int, error)
+	// Members is nil in a command, which knows no etcd.
+	Members ListMembers
 	// DataDir is the data directory that this process has locked.
 	DataDir string
 	// DryRun forbids the upgrade to 1.0, which can't be undone.

@@ -88,10 +88,10 @@ func (o Options) oldMembers(ctx context.Context, _ *database.Client) (names []st
 		return nil, nil
 	}
 
-	versions, err := o.Members(ctx)
-	for name, version := range versions {
-		if version == 0 {
-			names = append(names, name)
+	members, err := o.Members(ctx)
+	for _, m := range members {
+		if m.Version == 0 {
+			names = append(names, m.Name)
 		}
 	}
 	return names, err

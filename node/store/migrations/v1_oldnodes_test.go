@@ -22,9 +22,9 @@ import (
 type sign func(t *testing.T, db *sql.DB, cfg *store.Config) (end func())
 
 func memberKey(_ *testing.T, _ *sql.DB, cfg *store.Config) func() {
-	members := map[string]int{"old": 0, "new": migrations.Version}
-	cfg.Members = func(context.Context) (map[string]int, error) { return members, nil }
-	return func() { delete(members, "old") }
+	members := []migrations.Member{{Name: "old"}, {Name: "new", Version: migrations.Version}}
+	cfg.Members = func(context.Context) ([]migrations.Member, error) { return members, nil }
+	return func() { members = members[1:] }
 }
 
 func heartbeat(t *testing.T, db *sql.DB, _ *store.Config) func() {

@@ -8,11 +8,31 @@ import (
 	"session-manager/node/store/database"
 )
 
-// Version is this program's compatibility version. It rises with each feature that older nodes would misread. A node publishes it in etcd,
-// and birth.min_version has the lowest one that may use the database.
-//
-//	1: release 1.0
-const Version = 1
+// releases has the first release of each compatibility version, starting with version 1. Add a release if it has a feature that the
+// previous one would misread.
+var releases = [...]string{"1.0", "1.1"}
+
+// Version is this program's compatibility version. A node publishes it in etcd, and birth.min_version has the lowest one that may use
+// the database.
+const Version = len(releases)
+
+// ReleaseOf returns the first release that has a compatibility version, or "unknown".
+func ReleaseOf(version int) string {
+	if version < 1 || version > Version {
+		return "unknown"
+	}
+	return releases[version-1]
+}
+
+// Member is what a node publishes for the version rule.
+type Member struct {
+	Name          string
+	Version       int // 0 before release 1.0
+	KeepsRollback bool
+}
+
+// ListMembers returns the nodes that etcd lists now.
+type ListMembers func(context.Context) ([]Member, error)
 
 // ErrProgramTooOld means that the database has data that this program would misread.
 var ErrProgramTooOld = errors.New("this program is too old for the database")

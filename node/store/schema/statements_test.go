@@ -236,7 +236,10 @@ var exemptWrites = map[string]int{
 	"outbox.releaseFiles":            2,
 	"outbox.rescheduleSQL":           1,
 
-	// No decision depends on the overview's counters and records.
+	// The minimum version only rises.
+	"admin.Versions.Require": 1,
+
+	// The overview's counters and records hold no account's state.
 	"overview.Nodes.Delete": 1,
 	"overview.Nodes.Leave":  1,
 	"overview.Nodes.Renew":  2,

@@ -81,7 +81,7 @@ type app struct {
 	endpoints      []string          // etcd endpoints
 	binding        *liveness.Binding // binds etcd and the store to each other
 	recovery       localRecovery     // set together with binding
-	restore        restoreState
+	identity       identityState
 	leaseMetrics   *liveness.Metrics
 	storeMetrics   *database.Metrics
 	rejectedValues prometheus.Counter // values that the store rejected

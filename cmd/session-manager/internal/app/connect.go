@@ -56,23 +56,6 @@ func (a *app) openStore(ctx context.Context) (err error) {
 	return err
 }
 
-// memberVersions implements store.Config.Members. A local etcd has no other members, and stays closed, because opening rewrites its files.
-func (a *app) memberVersions(ctx context.Context) (map[string]int, error) {
-	if len(a.opts.Etcd.Endpoints) == 0 {
-		return nil, nil
-	}
-	if err := a.openEtcd(ctx); err != nil {
-		return nil, err
-	}
-
-	members, err := a.etcd.Members(ctx)
-	versions := make(map[string]int)
-	for _, m := range members {
-		versions[m.Name] = m.Version
-	}
-	return versions, err
-}
-
 // handleCrashReports quarantines the account that crashed this node's previous process, before this process can acquire
 // it.
 func (a *app) handleCrashReports(ctx context.Context) error {
@@ -127,7 +110,7 @@ func (a *app) establishSecrets(ctx context.Context) (err error) {
 // bind verifies that this etcd and this store belong together (rule 1).
 func (a *app) bind(ctx context.Context) error {
 	if a.binding == nil {
-		identity := checkedIdentity{a.store.Identity, a.store.Keyring, a.fail, &a.restore}
+		identity := checkedIdentity{a.store.Identity, a.store.Keyring, a.fail, &a.identity}
 		a.binding = &liveness.Binding{
 			Etcd: a.etcd, Store: identity, ChooseHost: a.store.DB.Pool.ChooseHost, Log: a.opts.Log, Metrics: a.leaseMetrics,
 		}

@@ -20,7 +20,7 @@ func (a *app) resetIfCopied(ctx context.Context) error {
 		a.opts.Log.Warn("the database file's identity changed during a clean restart; "+
 			"the node can't detect a copy of it until a clean restart finds the same file", "data", a.opts.Data)
 	case dump.CopiedWhileRunning:
-		if _, err := a.store.Backups.AcceptBackup(ctx, a.restore.isSuspended()); err != nil {
+		if _, err := a.store.Backups.AcceptBackup(ctx, a.identity.isSuspended()); err != nil {
 			return fmt.Errorf("reset the Signal sessions of a copied database: %w", err)
 		}
 		a.opts.Log.Warn("the database is a copy that was made while the node was running; "+

@@ -22,7 +22,7 @@ import (
 // startSession starts event delivery and the outbox for a newly acquired account, along with either a WhatsApp session or a
 // deliveryOnlySession.
 func (a *app) startSession(hold *ownership.Hold) claims.Session {
-	restore := a.restore.get()
+	restore := a.identity.get().Copy.Restore
 	feed := a.feeds.Open(hold)
 	items := a.outbox.Own(hold)
 	queue := a.dispatcher.Own(hold)
@@ -111,7 +111,7 @@ func (a *app) buildWebhooks() {
 	}
 	a.dispatcher = webhook.New(webhook.Config{
 		Deliveries: a.store.Deliveries, Registry: registry, Transport: transport, MaxConns: a.fds.webhooks, Timing: o.Webhooks.Timing,
-		BotPauses: a.store.BotPauses, Messages: messages, Bridge: a.bridge, Suspended: a.restore.isSuspended, Metrics: a.registry, Log: o.Log,
+		BotPauses: a.store.BotPauses, Messages: messages, Bridge: a.bridge, Suspended: a.identity.isSuspended, Metrics: a.registry, Log: o.Log,
 	})
 	a.webhooks = &webhook.Service{Registry: registry, DeadLetterStore: a.store.Deliveries, Dispatcher: a.dispatcher, Guard: guard}
 }

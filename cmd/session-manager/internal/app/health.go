@@ -137,7 +137,7 @@ func (a *app) troubles() []string {
 	}{
 		{"database", a.health.state.Get()}, {"acquiring accounts", a.keeper.RecentFailure()},
 		{"etcd", a.leaser.RenewalError()}, {"acquiring accounts", a.leaser.Barred()},
-		{"this node", a.reason.Get()}, {"WhatsApp", a.health.versionError()}, {"restore", a.restore.err()},
+		{"this node", a.reason.Get()}, {"WhatsApp", a.health.versionError()}, {"restore", a.identity.suspension()},
 	} {
 		if t.err != nil {
 			all = append(all, t.what+": "+t.err.Error())
@@ -152,7 +152,7 @@ func (b *backend) Note() string {
 	if a == nil {
 		return ""
 	}
-	if err := a.restore.err(); err != nil {
+	if err := a.identity.suspension(); err != nil {
 		return err.Error()
 	}
 	if err := a.keeper.RecentFailure(); err != nil {

@@ -16,7 +16,7 @@ type checkedIdentity struct {
 	*fence.IdentityStore
 	keyring *seal.Keyring
 	stop    func(error)
-	restore *restoreState // is updated by each read
+	state   *identityState // is updated by each read
 }
 
 // ReadIdentity implements liveness.IdentityStore.
@@ -33,7 +33,7 @@ func (c checkedIdentity) ReadIdentity(ctx context.Context) (fence.IdentityRecord
 		return fence.IdentityRecord{}, err
 	}
 
-	c.restore.update(start, record.Copy.Restore)
+	c.state.update(start, record)
 	return record, nil
 }
 

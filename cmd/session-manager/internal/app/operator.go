@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -8,6 +9,7 @@ import (
 	"session-manager/node/cluster/etcd"
 	"session-manager/node/cluster/liveness"
 	"session-manager/node/ownership"
+	"session-manager/node/store/migrations"
 	"session-manager/router/admin"
 )
 
@@ -19,6 +21,7 @@ type clusterInfo struct {
 	Troubles   []string          `json:"troubles"`
 	Self       selfInfo          `json:"self"`
 	Redundancy redundancy.Report `json:"redundancy"`
+	Rollback   *rollbackInfo     `json:"rollback,omitempty"` // nil while the node starts
 }
 
 // selfInfo describes the responding node, including details that /readyz and /health hide from unauthenticated callers.
@@ -39,6 +42,9 @@ type nodeInfo struct {
 	Sessions    int    `json:"sessions"` // running sessions; for other nodes, the same as Owned
 	Owned       int    `json:"owned"`    // ownership keys in etcd
 	VouchedBy   string `json:"vouched_by"`
+
+	Version      string `json:"version"`
+	KeepRollback bool   `json:"keep_rollback"`
 }
 
 type ringInfo struct {
@@ -70,7 +76,7 @@ func (a *app) clusterInfo() clusterInfo {
 	}
 	info := clusterInfo{
 		Nodes: []nodeInfo{}, Ring: ringInfo{Members: a.placement.RingMembers(), Revision: a.view.Revision()}, Troubles: a.troubles(),
-		Redundancy: a.redundancy.Report(),
+		Redundancy: a.redundancy.Report(), Rollback: a.rollbackInfo(),
 	}
 	for _, m := range a.view.Members() {
 		if text := liveness.Describe(m); text != "" && m.Name != a.opts.Name {
@@ -97,6 +103,7 @@ func (a *app) nodeInfo(m etcd.Member, owned int, alive bool) nodeInfo {
 	return nodeInfo{
 		Name: m.Name, State: m.State, Address: m.Public, PeerAddress: m.Address, Incarnation: m.Incarnation,
 		Alive: alive, Sessions: sessions, Owned: owned, VouchedBy: vouchedBy,
+		Version: cmp.Or(m.Release, migrations.ReleaseOf(m.Version)), KeepRollback: m.KeepsRollback,
 	}
 }
 

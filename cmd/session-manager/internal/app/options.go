@@ -87,6 +87,8 @@ type Options struct {
 	// RebalanceRate is how many accounts per second this node hands over to the nodes where the ring places them. 0
 	// disables rebalancing.
 	RebalanceRate int
+	// KeepRollback makes all nodes reject the features whose first use would lock the previous release out.
+	KeepRollback bool
 	// MaxUnpaired limits the unpaired accounts on this node. 0 means unlimited.
 	MaxUnpaired int
 	// MaxSessions limits the accounts on this node. If it is 0, only the open file limit applies.

@@ -28,7 +28,7 @@ func (a *app) buildOutbox() {
 // withBacklog returns accounts that are unpaired or stopped, but need an owner to deliver events or to expire outbox items. It reads the
 // logs of only the accounts that are placed here, so that more nodes don't mean more work for the database.
 func (a *app) withBacklog(ctx context.Context) ([]ownership.Cliente, error) {
-	if a.restore.isSuspended() {
+	if a.identity.isSuspended() {
 		return nil, nil
 	}
 

@@ -64,7 +64,7 @@ func (a *app) Overview(ctx context.Context, among []ownership.Cliente) (*account
 
 func (a *app) computeOverview(ctx context.Context, among []ownership.Cliente) (o *account.Overview, err error) {
 	o = &account.Overview{AsOf: time.Now(), States: make(map[account.State]int)}
-	if restore := a.restore.get(); restore.Suspended {
+	if restore := a.identity.get().Copy.Restore; restore.Suspended {
 		o.SuspendedSince = restore.At
 	}
 	if o.Messages, err = a.store.Counters.Hourly(ctx, among); err != nil {

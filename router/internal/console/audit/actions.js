@@ -45,6 +45,7 @@ const actions = Object.entries({
   "POST /webhooks/*/pause": t("Paused a webhook"),
   "COMMAND accept-backup": t("Restored a backup"),
   "COMMAND accept-backup --hold": t("Restored a backup on hold"),
+  "COMMAND end-rollback": t("Used a feature that prevents a rollback"),
   "COMMAND resume": t("Ended the hold"),
   "POST /keys/*": t("Created an API key"),
   "DELETE /keys/*": t("Revoked an API key"),

@@ -73,4 +73,5 @@ export default {
   "Unlinked the phone": "Desvinculó el teléfono",
   "Unpinned an account": "Liberó una cuenta fijada",
   "Unsubscribed from a contact's presence": "Canceló la suscripción a la presencia de un contacto",
+  "Used a feature that prevents a rollback": "Usó una función que impide volver a la versión anterior",
 };

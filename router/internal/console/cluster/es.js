@@ -2,6 +2,10 @@
 export default {
   "A backup was restored, or --store points to a former primary. Correct --store, or accept the backup.":
     "Se restauró una copia de seguridad o --store apunta a un primario anterior. Corrige --store o acepta la copia.",
+  "A feature that needs this release has been used. The audit log shows which.":
+    "Se usó una función que requiere esta versión. El registro de auditoría indica cuál.",
+  "A rollback to {release} is no longer possible.": "Ya no se puede volver a la versión {release}.",
+  "A rollback to {release} is possible.": "Se puede volver a la versión {release}.",
   "Accounts": "Cuentas",
   "Accounts moved: {moves}": "Cuentas reasignadas: {moves}",
   "Actions": "Acciones",
@@ -22,6 +26,8 @@ export default {
   "Drained": "Vaciado",
   "Draining": "Vaciando",
   "Draining {node}…": "Vaciando {node}…",
+  "Features that would prevent it are rejected until all nodes run without --keep-rollback.":
+    "Las funciones que lo impedirían se rechazan hasta que todos los nodos se ejecuten sin --keep-rollback.",
   "Full": "Lleno",
   "In service": "En servicio",
   "Isolated": "Aislado",
@@ -73,6 +79,9 @@ export default {
     "Este nodo no responde, así que lo que ves puede estar desactualizado.",
   "This setup wouldn't survive the loss of a machine.": "Esta instalación no toleraría la pérdida de un servidor.",
   "Two nodes have the same --node-name. Rename one.": "Dos nodos tienen el mismo --node-name. Cambia el nombre de uno.",
+  "Using a feature that needs this release ends that. To reject such features, start the nodes with --keep-rollback.":
+    "Usar una función que requiere esta versión lo impide. Para rechazar esas funciones, inicia los nodos con --keep-rollback.",
+  "Version": "Versión",
   "{node} can't reach WhatsApp: {why}": "{node} no puede conectarse a WhatsApp: {why}",
   "{node} can't reach etcd": "{node} no puede conectarse a etcd",
   "{node} is back in service.": "{node} volvió a estar en servicio.",

@@ -37,6 +37,7 @@ export default function ClusterView() {
   return html`${header}
     <${Health} status=${data} isStale=${isStale} />
     <${Nodes} rows=${rows} self=${data.cluster.self.name} isStale=${isStale} reload=${reload} />
+    ${!isStale && data.cluster.rollback && html`<${Rollback} rollback=${data.cluster.rollback} />`}
     <${Activity} rows=${rows} />`;
 }
 
@@ -74,4 +75,18 @@ function Redundancy({report: {survives_machine_loss: survives, expected, problem
     return html`<${Notice} tone=${problems.length ? "warn" : "good"} title=${t("The cluster can lose any one machine.")}>${details}<//>`;
   }
   return expected ? null : html`<${Notice} title=${t("This setup wouldn't survive the loss of a machine.")}>${details}<//>`;
+}
+
+/** @param {{rollback: import("#api").Rollback}} props */
+function Rollback({rollback: {possible, release, kept}}) {
+  if (!possible) {
+    return html`<${Notice} title=${t("A rollback to {release} is no longer possible.", {release})}>
+      ${t("A feature that needs this release has been used. The audit log shows which.")}
+    <//>`;
+  }
+  return html`<${Notice} title=${t("A rollback to {release} is possible.", {release})}>
+    ${kept
+      ? t("Features that would prevent it are rejected until all nodes run without --keep-rollback.")
+      : t("Using a feature that needs this release ends that. To reject such features, start the nodes with --keep-rollback.")}
+  <//>`;
 }

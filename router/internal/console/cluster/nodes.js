@@ -42,6 +42,8 @@ export function Nodes({rows, self, isStale, reload}) {
     {title: t("State"), cell: n => n.alive
       ? html`<${Badge} tone=${isStale ? "neutral" : states[n.state]?.[1] ?? "neutral"}>${stateName(n.state)}<//>`
       : html`<${Badge} tone="bad">${t("Down")}<//>`},
+    {title: t("Version"), cell: n => html`<span class="break">${n.version ?? "–"}</span>
+      ${n.keep_rollback && html`<small class="mono">--keep-rollback</small>`}`},
     {title: t("Accounts"), class: "cluster-load", cell: n => html`<span class="number">${formatCount(n.owned)}</span>
       <progress max=${Math.max(1, total)} value=${n.owned} aria-label=${t("Share of accounts on {node}", {node: n.name})} />`},
     {title: t("Actions"), class: "actions", cell: n => html`<${Command} node=${n} reload=${reload} />`},

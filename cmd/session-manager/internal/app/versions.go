@@ -1,0 +1,47 @@
+package app
+
+import (
+	"context"
+
+	"session-manager/node/store/migrations"
+)
+
+// rollbackInfo is the part of /cluster that says whether the previous release can still run on the database.
+type rollbackInfo struct {
+	Possible bool   `json:"possible"`
+	Release  string `json:"release"`
+	Kept     bool   `json:"kept"` // a node's --keep-rollback keeps it possible
+}
+
+// rollbackInfo needs no statement, so that /cluster responds during an outage of the database.
+func (a *app) rollbackInfo() *rollbackInfo {
+	info := &rollbackInfo{
+		Possible: a.identity.get().MinVersion < migrations.Version,
+		Release:  migrations.ReleaseOf(migrations.Version - 1),
+	}
+
+	for _, m := range a.view.Members() {
+		if m.KeepsRollback && info.Possible {
+			info.Kept = true
+		}
+	}
+	return info
+}
+
+// memberVersions implements store.Config.Members. The list starts with this process, which etcd lists only while it has a lease.
+// A local etcd has no other members, and stays closed, because opening rewrites its files.
+func (a *app) memberVersions(ctx context.Context) ([]migrations.Member, error) {
+	versions := []migrations.Member{{Name: a.opts.Name, Version: migrations.Version, KeepsRollback: a.opts.KeepRollback}}
+	if len(a.opts.Etcd.Endpoints) == 0 {
+		return versions, nil
+	}
+	if err := a.openEtcd(ctx); err != nil {
+		return nil, err
+	}
+
+	members, err := a.etcd.Members(ctx)
+	for _, m := range members {
+		versions = append(versions, migrations.Member{Name: m.Name, Version: m.Version, KeepsRollback: m.KeepsRollback})
+	}
+	return versions, err
+}
