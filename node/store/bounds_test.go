@@ -104,13 +104,6 @@ func expiringTables(t *testing.T, s *store.Store, a *store.Account) map[string]e
 		}
 		return err
 	}
-	forgetHashes := func(ctx context.Context) error {
-		device, err := a.Container.Device(ctx)
-		if err != nil {
-			return err
-		}
-		return device.EventBuffer.DeleteOldBufferedHashes(ctx)
-	}
 	return map[string]expiry{
 		"acts":               {"id = '0'", putAuditEntry},
 		"api_keys":           {"expires_at = 1", sweep}, // operators revoke the keys that don't expire
@@ -135,7 +128,7 @@ func expiringTables(t *testing.T, s *store.Store, a *store.Account) map[string]e
 		"sends":              {"created_at = 1, sent_at = 1", inBatches(s.Pruner.PruneSends)},
 		"unindexed_events":   {"", backfill},
 
-		"whatsmeow_event_buffer":    {"insert_timestamp = 1", forgetHashes},
+		"whatsmeow_event_buffer":    {"insert_timestamp = 1", sweep},
 		"whatsmeow_message_secrets": {"expires_at = 1", sweep},
 		"whatsmeow_retry_buffer":    {"timestamp = 1", pruneTexts},
 	}

@@ -55,6 +55,8 @@ var frequentStatements = map[string]struct{ statement, args string }{
 	"lock by LID":  {storetest.SQL("contacts.lockPairsByLIDSQL"), "'{9000001,9040000}'"},
 	"erase pairs":  {storetest.SQL("contacts.deleteUnknownPairsSQL"), "'{9000001,9040000}'"},
 	"erase marks":  {storetest.SQL("contacts.deleteUnknownMarksSQL"), "'{9000001,9040000}'"},
+	"sweep hashes": {storetest.SQL("purge.hashesPageSQL"), "'7', 'a', 500"},
+	"prune hashes": {storetest.SQL("purge.pruneHashesSQL"), "'7', 'a', 'b', 1"},
 	"sweep pairs":  {storetest.SQL("purge.pairsPageSQL"), "'9000001', 500"},
 	"erase files":  {storetest.SQL("purge.eraseAccount[2]"), "7, 100"},
 	"erase asked":  {storetest.SQL("purge.eraseAccount[3]"), "7, 100"},

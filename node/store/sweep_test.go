@@ -107,6 +107,38 @@ func TestSecretsOfAnEarlierReleaseExpireAYearAfterTheUpgrade(t *testing.T) {
 	})
 }
 
+func TestOnlyTheSweepDeletesOldHashes(t *testing.T) {
+	t.Parallel()
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
+		_, first, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
+		_, second, _ := storetest.PairedAccount(t, s, 6, 10, "5491100000003")
+		for _, device := range []*wastore.Device{first, second} {
+			for i, days := range []int{15, 13, 13, 13, 15, 15, 15} {
+				storetest.Exec(t, s, `INSERT INTO whatsmeow_event_buffer (our_jid, ciphertext_hash, server_timestamp, insert_timestamp)
+					VALUES ($1, $2, 1, $3)`, device.ID.String(), bytes.Repeat([]byte{byte(i)}, 32), time.Now().AddDate(0, 0, -days).UnixMilli())
+			}
+		}
+		count := func() int { return len(storetest.Column(t, s, "SELECT our_jid FROM whatsmeow_event_buffer")) }
+
+		storetest.Must(t, first.EventBuffer.DeleteOldBufferedHashes(storetest.Context(t)))
+		if got := count(); got != 14 {
+			t.Errorf("whatsmeow's call left %d hashes, want all 14", got)
+		}
+
+		for at := new(purge.Sweep); !at.Done; {
+			before := count()
+			storetest.Must(t, storetest.ErrorOf(s.Pruner.Sweep(storetest.Context(t), at, 2)))
+			if deleted := before - count(); deleted > 2 {
+				t.Errorf("a step deleted %d hashes, want at most 2", deleted)
+			}
+		}
+		if got := count(); got != 6 {
+			t.Errorf("the sweep left %d hashes, want the 6 recent ones", got)
+		}
+	})
+}
+
 func TestSweepDeletesLeftovers(t *testing.T) {
 	t.Parallel()
 	storetest.OnBoth(t, func(t *testing.T, url string) {

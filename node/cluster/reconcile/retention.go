@@ -45,7 +45,7 @@ const MinRetention = time.Hour
 
 // Retention deletes old data from the store: events with their dead letters, finished outbox items, counted new chats, keys of files,
 // questions, sent texts, sends under old idempotency keys, logged-out devices, accounts that were never paired, crash records, and old
-// heartbeats. A daily sweep deletes expired message secrets and unused prekeys.
+// heartbeats. A daily sweep deletes old hashes of incoming messages, expired message secrets and unused prekeys.
 //
 // One node cleans at a time: the one where the ring places account 0, which doesn't exist. If two nodes briefly
 // disagree about that, both delete the same rows, which is harmless.
@@ -150,7 +150,7 @@ func (r *Retention) textsJob() *job {
 	}}
 }
 
-// sweepJob runs the store's sweep, which deletes message secrets and prekeys.
+// sweepJob runs the store's sweep, which deletes hashes, message secrets and prekeys.
 func (r *Retention) sweepJob() *job {
 	var at purge.Sweep
 	return &job{table: "message_secrets", interval: sweepInterval, wait: sweepDelay, step: func(ctx context.Context) (int64, bool, error) {

@@ -121,14 +121,11 @@ func (b *eventBuffer) ClearBufferedEventPlaintext(ctx context.Context, hash [32]
 	return nil
 }
 
-// DeleteOldBufferedHashes deletes old hashes of this device. whatsmeow's own method goes through those of all devices.
-func (b *eventBuffer) DeleteOldBufferedHashes(ctx context.Context) error {
-	return b.guard.Transact(ctx, func(ctx context.Context) error {
-		_, err := b.guard.DB.Exec(ctx, "DELETE FROM whatsmeow_event_buffer WHERE our_jid = $1 AND insert_timestamp < $2",
-			b.inner.JID, time.Now().Add(-bufferTTL).UnixMilli())
-		return err
-	})
+// DeleteOldBufferedHashes does nothing, because purge.Pruner.Sweep deletes old hashes. whatsmeow calls it for the first message after each
+// start, so after a failover all accounts would read all their hashes at once.
+func (b *eventBuffer) DeleteOldBufferedHashes(context.Context) error {
+	return nil
 }
 
-// bufferTTL is how long WhatsApp keeps trying to deliver a message.
-const bufferTTL = 14 * 24 * time.Hour
+// BufferTTL is how long the hash of an incoming message is kept: as long as WhatsApp keeps trying to deliver the message.
+const BufferTTL = 14 * 24 * time.Hour

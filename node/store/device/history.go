@@ -78,7 +78,7 @@ func chunkKeyRange() (first, last []byte) {
 	return append([]byte(chunkPrefix), make([]byte, rest)...), append([]byte(chunkPrefix), bytes.Repeat([]byte{0xff}, rest)...)
 }
 
-// PutChunk stores the announcement of a history chunk for at most bufferTTL. Storing it again has no effect.
+// PutChunk stores the announcement of a history chunk for about BufferTTL. Storing it again has no effect.
 func (h *History) PutChunk(ctx context.Context, p account.HistoryChunk) error {
 	s, err := h.container.currentStores()
 	if err != nil {

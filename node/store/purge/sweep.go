@@ -30,14 +30,21 @@ type Sweep struct {
 	Done bool
 
 	started bool
-	devices []string  // the remaining devices, starting with the current one
-	after   [3]string // the chat, sender and ID of the current device's last secret that was read
+	devices []string // the remaining devices, starting with the current one
+	devicePosition
 
 	afterLID  string // the last pair that was read; the pairs follow the devices
 	pairsDone bool
 }
 
-// SweepResult counts the rows that one step of a sweep has deleted.
+// devicePosition is the position of a pass within the current device. Its hashes come first, then its secrets, and then its prekeys.
+type devicePosition struct {
+	afterHash  string // the last hash that was read
+	hashesDone bool
+	after      [3]string // the chat, sender and ID of the last secret that was read
+}
+
+// SweepResult counts the secrets and prekeys that one step of a sweep has deleted.
 type SweepResult struct{ Secrets, PreKeys int64 }
 
 // Sweep advances a pass by one step, which deletes at most about limit rows of each table. After an error, the step can be repeated.
@@ -45,13 +52,16 @@ func (p *Pruner) Sweep(ctx context.Context, pos *Sweep, limit int) (result Sweep
 	switch {
 	case !pos.started:
 		err = p.startSweep(ctx, pos)
+	case len(pos.devices) > 0 && !pos.hashesDone:
+		err = p.sweepHashes(ctx, pos, limit)
 	case len(pos.devices) > 0:
 		var more bool
 		if result.Secrets, more, err = p.sweepSecrets(ctx, pos, limit); err != nil || more {
 			break
 		}
 		if result.PreKeys, err = p.trimPreKeys(ctx, pos.devices[0], limit); err == nil && result.PreKeys < int64(limit) {
-			pos.devices, pos.after = pos.devices[1:], [3]string{}
+			pos.devices = pos.devices[1:]
+			pos.devicePosition = devicePosition{}
 		}
 	default:
 		err = p.sweepPairs(ctx, pos, limit)

@@ -179,6 +179,7 @@ var exemptWrites = map[string]int{
 	"purge.pruneDeadLettersSQL":          1,
 	"purge.pruneEventsSQL":               1,
 	"purge.pruneFilesSQL":                1,
+	"purge.pruneHashesSQL":               1,
 	"purge.pruneNewChatsSQL":             1,
 	"purge.pruneSecretsSQL":              1,
 	"purge.pruneSendsSQL":                1,
