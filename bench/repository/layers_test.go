@@ -31,8 +31,8 @@ var layers = [][]string{
 	{"node/cloudapi", "node/chatwoot"},
 
 	// The store.
-	{"node/store/database", "node/store/redact", "node/store/schema", "node/store/internal/signalrecord"},
-	{"node/store/seal"},
+	{"node/store/database", "node/store/redact", "node/store/internal/signalrecord"},
+	{"node/store/schema", "node/store/seal"},
 	{"node/store/fence"},
 	{"node/store/contacts", "node/store/settings"},
 	{"node/store/chatindex", "node/store/botpauses"},

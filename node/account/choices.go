@@ -65,6 +65,9 @@ func (c *Choices) Lines() string {
 	return strings.Join(lines, "\n")
 }
 
+// QuestionTTL is how long a question accepts an answer that doesn't quote it.
+const QuestionTTL = 7 * 24 * time.Hour
+
 // Question identifies the account's last message in a chat, if that message offers choices.
 type Question struct {
 	MessageID string // empty if the last message offers none

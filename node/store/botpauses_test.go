@@ -18,7 +18,7 @@ func TestACallForAPersonIsNotPruned(t *testing.T) {
 		storetest.Must(t, a.BotPauses.SetBotPause(ctx, []string{"1@lid"}, account.BotPause{End: past, NeedsPersonSince: past}))
 		storetest.Must(t, a.BotPauses.SetBotPause(ctx, []string{"2@lid"}, account.BotPause{End: past}))
 
-		if n, err := s.Pruner.PruneBotPauses(ctx, account.BotPauseRetention, 10); n != 1 || err != nil {
+		if n, err := s.Pruner.PruneTable(ctx, "bot_pauses", account.BotPauseRetention, 10); n != 1 || err != nil {
 			t.Errorf("pruned %d pauses, %v; want 1", n, err)
 		}
 		if waiting, err := s.BotPauses.WaitingChats(ctx, 5); len(waiting) != 1 || err != nil {

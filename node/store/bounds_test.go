@@ -15,47 +15,9 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/node/store"
+	"session-manager/node/store/schema"
 	"session-manager/node/store/storetest"
 )
-
-// keyedTables are bounded by the number of accounts, contacts and chats. Each has one row per value of the given
-// primary key.
-var keyedTables = map[string]string{
-	"account_keys":      "cliente",
-	"encryption":        "id", // always 1
-	"birth":             "id", // always 1
-	"chats":             "cliente chat",
-	"chatwoot_contacts": "webhook source_id", // one for each bridge and chat
-	"clientes":          "cliente",
-	"collections":       "cliente name", // five for each account
-	"collection_macs":   "cliente name index_mac",
-	"history_imports":   "cliente",
-	"collection_values": "cliente name path",
-	"webhook_cursors":   "cliente webhook",
-	"erasures":          "cliente",
-	"expired":           "cliente",
-	"fences":            "cliente",
-	"known_numbers":     "cliente lid",
-	"message_counts":    "cliente slot",
-	"message_totals":    "slot",
-	"opt_outs":          "cliente phone lid",
-	"outbox_queues":     "cliente",
-	"portings":          "jid",
-	"settings":          "cliente",
-	"states":            "cliente",
-	"timers":            "cliente chat",
-
-	"whatsmeow_app_state_version": "jid name", // a device has five collections
-	"whatsmeow_chat_settings":     "our_jid chat_jid",
-	"whatsmeow_contacts":          "our_jid their_jid",
-	"whatsmeow_device":            "jid",
-	"whatsmeow_identity_keys":     "our_jid their_id",
-	"whatsmeow_lid_map":           "lid",
-	"whatsmeow_nct_salt":          "our_jid",
-	"whatsmeow_privacy_tokens":    "our_jid their_jid",
-	"whatsmeow_sender_keys":       "our_jid chat_id sender_id",
-	"whatsmeow_sessions":          "our_jid their_id",
-}
 
 // cappedTables keep a limited number of rows for each account, device or contact. The value is the test that exceeds the limit.
 var cappedTables = map[string]func(*testing.T){
@@ -104,11 +66,9 @@ func expiringTables(t *testing.T, s *store.Store, a *store.Account) map[string]e
 		}
 		return err
 	}
-	return map[string]expiry{
+	expiring := map[string]expiry{
 		"acts":               {"id = '0'", putAuditEntry},
 		"api_keys":           {"expires_at = 1", sweep}, // operators revoke the keys that don't expire
-		"bot_pauses":         {"ends_at = 1", inBatches(s.Pruner.PruneBotPauses)},
-		"chatwoot_messages":  {"created_at = 1", inBatches(s.Pruner.PruneChatwootMessages)},
 		"crashes":            {"rests_until = 1", unbatched(s.Pruner.PruneCrashes)},
 		"webhook_deliveries": {"number = 1", inBatches(s.Pruner.PruneDeadLetters)},
 		"events":             {"created_at = 1", inBatches(s.Pruner.PruneEvents)},
@@ -119,12 +79,9 @@ func expiringTables(t *testing.T, s *store.Store, a *store.Account) map[string]e
 		"link_tokens":        {"expires_at = 1", sweep},
 		"notes":              {"noted_at = 1, touched_at = 1", unbatched(s.Pruner.PruneHeartbeats)},
 		"number_forms":       {"checked_at = 1", putForm},
-		"new_chats":          {"started_at = 1", inBatches(s.Pruner.PruneNewChats)},
-		"story_recipients":   {"posted_at = 1", inBatches(s.Pruner.PruneStories)},
 		"outbox_items":       {"finished_at = 1", inBatches(s.Outbox.Prune)},
 		"outbox":             {"", putEvent}, // legacy messages, which the owner moves to events
 		"probes":             {"", sweep},
-		"questions":          {"asked_at = 1", inBatches(s.Pruner.PruneQuestions)},
 		"sends":              {"created_at = 1, sent_at = 1", inBatches(s.Pruner.PruneSends)},
 		"unindexed_events":   {"", backfill},
 
@@ -132,14 +89,21 @@ func expiringTables(t *testing.T, s *store.Store, a *store.Account) map[string]e
 		"whatsmeow_message_secrets": {"expires_at = 1", sweep},
 		"whatsmeow_retry_buffer":    {"timestamp = 1", pruneTexts},
 	}
+
+	for _, table := range schema.Tables {
+		if table.Expiry.Column != "" {
+			expiring[table.Name] = expiry{table.Expiry.Column + " = 1", func(ctx context.Context) error {
+				return storetest.ErrorOf(s.Pruner.PruneTable(ctx, table.Name, table.Expiry.Age, 100))
+			}}
+		}
+	}
+	return expiring
 }
 
 // rowsToExpire adds rows to the expiring tables that storetest.LoadSchema20 leaves empty.
 const rowsToExpire = `
 INSERT INTO settings (cliente, settings) VALUES (5, '{}') ON CONFLICT DO NOTHING;
 INSERT INTO link_tokens (hash, cliente, request, salt, api_key, seconds, created_at, expires_at) VALUES ('h', 5, 'r', 's', '', 1, 1, 1);
-INSERT INTO new_chats (cliente, phone, other_phone, lid, started_at) VALUES (5, 'p', '', '', 1);
-INSERT INTO story_recipients (cliente, story, person, lid, posted_at) VALUES (5, 's', 'p', '', 1);
 INSERT INTO outbox_queues (cliente, due_at, version, paced_until, open_items) VALUES (5, 1, 1, 0, 0);
 INSERT INTO outbox_items (cliente, id, key, body_hash, state, recipient, chat, tag, phone, api_key, created_at, send_at, expires_at,
 	deadline) VALUES (5, 'out_1', 'key', 'h', 'sent', '1@lid', '1@lid', '', '', '', 1, 1, 2, 2);
@@ -161,12 +125,13 @@ func TestEveryTableIsBounded(t *testing.T) {
 		a, _ := storetest.Acquire(t, s, 5, 21)
 		expiring := expiringTables(t, s, a)
 		checkDeclared(t, s, expiring)
-		for table, want := range keyedTables {
-			if got := primaryKey(t, s, table); got != want {
-				t.Errorf("The primary key of %s is %q, not %q. Does it still limit the number of rows?", table, got, want)
+		storetest.Exec(t, s, rowsToExpire)
+		for _, table := range schema.Tables {
+			if table.Expiry.Column != "" && table.Account != "" && len(storetest.Column(t, s, "SELECT 1 FROM "+table.Name)) == 0 {
+				insertAnyRow(t, s, table, 5, nil)
 			}
 		}
-		storetest.Exec(t, s, rowsToExpire)
+
 		countOld := func(table string) string {
 			condition := strings.ReplaceAll(cmp.Or(expiring[table].old, "true"), ", ", " AND ")
 			return storetest.Column(t, s, "SELECT count(*) FROM "+table+" WHERE "+condition)[0]
@@ -220,14 +185,13 @@ func checkDeclared(t *testing.T, s *store.Store, expiring map[string]expiry) {
 	}
 	tables := storetest.Column(t, s, query)
 	var declared []string
-	for _, names := range []iter.Seq[string]{maps.Keys(keyedTables), maps.Keys(cappedTables), maps.Keys(manualTables), maps.Keys(expiring)} {
+	for _, names := range []iter.Seq[string]{maps.Keys(cappedTables), maps.Keys(manualTables), maps.Keys(expiring)} {
 		declared = slices.AppendSeq(declared, names)
 	}
 	for _, table := range tables {
-		if !slices.Contains(declared, table) {
-			t.Errorf("Nothing says why the table %s cannot grow forever. Declare it in node/store/bounds_test.go. If it gains rows with "+
-				"messages, requests or time, first delete the old ones in batches from node/cluster/reconcile/retention.go, as ForgetFiles does.",
-				table)
+		if listed, _ := schema.Find(table); !listed.Bounded && !slices.Contains(declared, table) {
+			t.Errorf("Nothing says why the table %s cannot grow forever. Declare Bounded or Expiry in node/store/schema/tables.go. "+
+				"If the table has its own code for that, list it in node/store/bounds_test.go.", table)
 		}
 	}
 	for _, table := range declared {
@@ -237,7 +201,7 @@ func checkDeclared(t *testing.T, s *store.Store, expiring map[string]expiry) {
 	}
 }
 
-// primaryKey returns the columns of a table's primary key, separated by spaces.
+// primaryKey returns the columns of a table's primary key, separated by commas.
 func primaryKey(t *testing.T, s *store.Store, table string) string {
 	t.Helper()
 	query := "SELECT attname FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY (indkey) " +
@@ -245,5 +209,5 @@ func primaryKey(t *testing.T, s *store.Store, table string) string {
 	if s.DB.Kind() == "sqlite" {
 		query = "SELECT name FROM pragma_table_info('" + table + "') WHERE pk > 0 ORDER BY pk"
 	}
-	return strings.Join(storetest.Column(t, s, query), " ")
+	return strings.Join(storetest.Column(t, s, query), ", ")
 }

@@ -16,9 +16,13 @@ import (
 )
 
 func TestEveryTableDeclaresItsFates(t *testing.T) {
+	var unset schema.Fate
 	for _, table := range schema.Tables {
-		if table.Shared == "" && (table.Person == "" || table.Content == "" || table.Account != "" && table.Number == "") {
+		if table.Shared == "" && (table.Person == unset || table.Content == unset || table.Account != "" && table.Number == unset) {
 			t.Errorf("Declare Person, Number and Content for the table %s in node/store/schema/tables.go.", table.Name)
+		}
+		if (table.Expiry.Column != "") != (table.Expiry.Age > 0) {
+			t.Errorf("The Expiry of %s needs both Column and Age.", table.Name)
 		}
 	}
 }
@@ -62,7 +66,7 @@ func TestRelinkingFollowsTheSchema(t *testing.T) {
 			case table.Device != "" && after[table.Name]:
 				t.Errorf("%s still has rows of the previous device", table.Name)
 			case table.Number == schema.None:
-				checkFate(t, table, "the rows belong to the account", before, after)
+				checkFate(t, table, schema.Fate{Kept: "the rows belong to the account"}, before, after)
 			case table.Account != "":
 				checkFate(t, table, table.Number, before, after)
 			}
@@ -73,16 +77,17 @@ func TestRelinkingFollowsTheSchema(t *testing.T) {
 // checkFate compares a declared fate with whether the table had the data before and after a change.
 func checkFate(t *testing.T, table schema.Table, fate schema.Fate, before, after map[string]bool) {
 	t.Helper()
+	isDeleted := fate != schema.None && fate.Kept == ""
 	switch name := table.Name; {
 	case table.Shared != "":
 	case fate == schema.None && before[name]:
 		t.Errorf("%s has such data, but declares none", name)
-	case fate == schema.Deleted && !before[name]:
+	case isDeleted && !before[name]:
 		t.Errorf("The test has no such data in %s. Add some to onFilledAccount.", name)
-	case fate == schema.Deleted && after[name]:
+	case isDeleted && after[name]:
 		t.Errorf("%s still has the data", name)
-	case fate != schema.Deleted && before[name] && !after[name]:
-		t.Errorf("%s has lost the data, although %s", name, fate)
+	case !isDeleted && before[name] && !after[name]:
+		t.Errorf("%s has lost the data, although %s", name, fate.Kept)
 	}
 }
 

@@ -106,7 +106,7 @@ func accountRows(t *testing.T, s *store.Store, c ownership.Cliente, device *wast
 	for _, row := range strings.Split(storetest.DumpTables(t, s), "\n") {
 		table, _, _ := strings.Cut(row, " ")
 		declared, _ := schema.Find(table)
-		isKept := declared.Person != "" && declared.Person != schema.None && declared.Person != schema.Deleted
+		isKept := declared.Person.Kept != ""
 		if !isKept && (strings.Contains(row, fmt.Sprintf(" cliente=%d ", c)) || strings.Contains(row, "our_jid="+device.ID.String())) {
 			rows = append(rows, row)
 		}

@@ -76,7 +76,7 @@ func TestNewChatsCountForADay(t *testing.T) {
 		if err := a.NewChats.PutNewChat(ctx, evaByLID, end); err != nil {
 			t.Fatal(err)
 		}
-		if n, err := s.Pruner.PruneNewChats(ctx, account.NewChatWindow, 10); n != 1 || err != nil {
+		if n, err := s.Pruner.PruneTable(ctx, "new_chats", account.NewChatWindow, 10); n != 1 || err != nil {
 			t.Errorf("pruned %d chats, want 1: %v", n, err)
 		}
 		wantNewChats(t, a, end, second, end)

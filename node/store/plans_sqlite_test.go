@@ -45,6 +45,8 @@ func TestSQLiteReadsNoWholeTable(t *testing.T) {
 	for _, s := range storetest.AllStatements() {
 		if s.File != "" {
 			statements[filepath.Base(s.File)] = s.Text
+		} else if s.Derived {
+			statements[s.Name] = s.Text
 		}
 	}
 	for name, text := range statements {
@@ -59,7 +61,8 @@ func TestSQLiteReadsNoWholeTable(t *testing.T) {
 		for _, step := range storetest.PlanOnSQLite(t, s, text) {
 			of, isScan := strings.CutPrefix(step, "SCAN ")
 			table, by, _ := strings.Cut(of, " ")
-			if isScan && names[table] && (allowedScans[name] == "" || !strings.HasSuffix(by, allowedScans[name])) {
+			isLarge := names[table] || strings.HasPrefix(name, "schema.prune")
+			if isScan && isLarge && (allowedScans[name] == "" || !strings.HasSuffix(by, allowedScans[name])) {
 				t.Errorf("%s: %s", name, step)
 			}
 			if wholeLog.MatchString(step) {

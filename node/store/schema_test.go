@@ -49,6 +49,10 @@ func TestSchemaListsEveryTable(t *testing.T) {
 				return storetest.Column(t, s, strings.ReplaceAll(query, "{table}", table.Name))
 			}
 			checkTableColumns(t, table, read(queries.columns), read(queries.binaryColumns))
+			needsKey := table.Bounded || table.EraseAccountSQL()+table.EraseDeviceSQL()+table.ErasePersonSQL()+table.PruneSQL() != ""
+			if key := primaryKey(t, s, table.Name); needsKey && key != table.Key {
+				t.Errorf("The primary key of %s is %q, but its Key is %q.", table.Name, key, table.Key)
+			}
 			for _, parent := range read(queries.parents) {
 				if !slices.Contains(earlier, parent) {
 					t.Errorf("The table %s must be listed after %s, which it refers to.", table.Name, parent)

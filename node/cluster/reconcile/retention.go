@@ -5,12 +5,11 @@ import (
 	"log/slog"
 	"time"
 
-	"session-manager/node/account"
 	"session-manager/node/cluster/claims"
 	"session-manager/node/cluster/placement"
 	"session-manager/node/ownership"
-	"session-manager/node/store/eventlog"
 	"session-manager/node/store/purge"
+	"session-manager/node/store/schema"
 )
 
 // Limits of the cleanup. It isn't part of the ownership protocol, and nothing depends on its timing.
@@ -43,9 +42,7 @@ const minFileRetention = 35 * 24 * time.Hour
 // their nodes may be off by as much.
 const MinRetention = time.Hour
 
-// Retention deletes old data from the store: events with their dead letters, finished outbox items, counted new chats, keys of files,
-// questions, sent texts, sends under old idempotency keys, logged-out devices, accounts that were never paired, crash records, and old
-// heartbeats. A daily sweep deletes old hashes of incoming messages, expired message secrets and unused prekeys.
+// Retention deletes old data from the store. The Expiry of each table in schema.Tables either defines its job or names it.
 //
 // One node cleans at a time: the one where the ring places account 0, which doesn't exist. If two nodes briefly
 // disagree about that, both delete the same rows, which is harmless.
@@ -65,12 +62,8 @@ type Retention struct {
 		PruneDevices(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneDeadLetters(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneFiles(ctx context.Context, age time.Duration, limit int) (int64, error)
-		PruneQuestions(ctx context.Context, age time.Duration, limit int) (int64, error)
-		PruneBotPauses(ctx context.Context, age time.Duration, limit int) (int64, error)
-		PruneChatwootMessages(ctx context.Context, age time.Duration, limit int) (int64, error)
+		PruneTable(ctx context.Context, name string, age time.Duration, limit int) (int64, error)
 		PruneOutbox(ctx context.Context, age time.Duration, limit int) (int64, error)
-		PruneNewChats(ctx context.Context, age time.Duration, limit int) (int64, error)
-		PruneStories(ctx context.Context, age time.Duration, limit int) (int64, error)
 		NeverPaired(ctx context.Context, age time.Duration, after ownership.Cliente, limit int) ([]purge.Unpaired, error)
 		DeleteUnpaired(ctx context.Context, c ownership.Cliente, t ownership.Token) error
 		PruneCrashes(ctx context.Context, age time.Duration) (int64, error)
@@ -93,21 +86,33 @@ func (r *Retention) jobs() []*job {
 		batchedJob("devices", 0, r.Store.PruneDevices),
 		// Dead letters of deleted events can't be redelivered, nor those of deleted webhooks.
 		batchedJob("dead_letters", r.Events, r.Store.PruneDeadLetters),
-		batchedJob("questions", eventlog.QuestionTTL, r.Store.PruneQuestions),
-		batchedJob("bot_pauses", account.BotPauseRetention, r.Store.PruneBotPauses),
-		batchedJob("new_chats", account.NewChatWindow, r.Store.PruneNewChats),
-		batchedJob("story_recipients", account.StoryRetention, r.Store.PruneStories),
 		r.textsJob(),
 		r.sweepJob(),
 	}
 	if r.Events > 0 {
 		jobs = append(jobs, batchedJob("events", 0, trimEvents), batchedJob("files", max(r.Events, minFileRetention), r.Store.PruneFiles))
 		jobs = append(jobs, batchedJob("events", r.Events, r.Store.PruneEvents), batchedJob("outbox_items", r.Events, r.Store.PruneOutbox))
-		// Without its record, an agent's message would be taken for one whose first callback was lost.
-		jobs = append(jobs, batchedJob("chatwoot_messages", max(r.Events, 2*account.ChatwootLateness), r.Store.PruneChatwootMessages))
 	}
 	if r.Keep > 0 {
 		jobs = append(jobs, r.sendsJob())
+	}
+	return append(jobs, r.declaredJobs()...)
+}
+
+// declaredJobs returns a job for each table that expires by a column.
+func (r *Retention) declaredJobs() (jobs []*job) {
+	for _, table := range schema.Tables {
+		if table.Expiry.Column == "" || table.Expiry.FollowsEvents && r.Events == 0 {
+			continue
+		}
+		age := table.Expiry.Age
+		if table.Expiry.FollowsEvents {
+			age = max(age, r.Events)
+		}
+
+		jobs = append(jobs, batchedJob(table.Name, age, func(ctx context.Context, age time.Duration, limit int) (int64, error) {
+			return r.Store.PruneTable(ctx, table.Name, age, limit)
+		}))
 	}
 	return jobs
 }

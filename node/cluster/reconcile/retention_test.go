@@ -104,12 +104,14 @@ func (f *fakeStore) PruneOutbox(_ context.Context, age time.Duration, limit int)
 	return f.prune(&f.outbox, age == 7*24*time.Hour, limit), nil
 }
 
-func (f *fakeStore) PruneNewChats(_ context.Context, age time.Duration, limit int) (int64, error) {
-	return f.prune(&f.newChats, age == 24*time.Hour, limit), nil
-}
-
-func (f *fakeStore) PruneStories(_ context.Context, age time.Duration, limit int) (int64, error) {
-	return f.prune(&f.stories, age == 48*time.Hour, limit), nil
+func (f *fakeStore) PruneTable(_ context.Context, name string, age time.Duration, limit int) (int64, error) {
+	switch name {
+	case "new_chats":
+		return f.prune(&f.newChats, age == 24*time.Hour, limit), nil
+	case "story_recipients":
+		return f.prune(&f.stories, age == 48*time.Hour, limit), nil
+	}
+	return 0, nil
 }
 
 // prune deletes up to limit rows, if the caller has named their age.
@@ -121,18 +123,6 @@ func (f *fakeStore) prune(rows *int64, isTheirAge bool, limit int) (n int64) {
 		}
 	})
 	return n
-}
-
-func (f *fakeStore) PruneBotPauses(context.Context, time.Duration, int) (int64, error) {
-	return 0, nil
-}
-
-func (f *fakeStore) PruneChatwootMessages(context.Context, time.Duration, int) (int64, error) {
-	return 0, nil
-}
-
-func (f *fakeStore) PruneQuestions(context.Context, time.Duration, int) (int64, error) {
-	return 0, nil
 }
 
 func (f *fakeStore) NeverPaired(_ context.Context, _ time.Duration, after ownership.Cliente, _ int) ([]purge.Unpaired, error) {

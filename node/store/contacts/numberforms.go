@@ -30,9 +30,6 @@ func (f *NumberForms) formKey(number string) string {
 	return f.guard.Hold.Cliente().String() + "/" + number
 }
 
-// OwnFormCondition is a condition on a row of number_forms: it belongs to account $1.
-const OwnFormCondition = "asked LIKE $1::bigint || '/%'"
-
 // KnownForm returns the national form under which the account has found a number on WhatsApp, or "" if no other form is stored.
 func (f *NumberForms) KnownForm(ctx context.Context, number string) (string, error) {
 	return fence.Read(ctx, f.guard, func(ctx context.Context) (known string, err error) {

@@ -18,6 +18,7 @@ import (
 	"session-manager/node/store/database"
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/schema"
 	"session-manager/node/store/seal"
 	"session-manager/node/store/settings"
 )
@@ -138,11 +139,10 @@ func deviceArgs(w seal.Write, d *wastore.Device) ([]any, error) {
 // DeleteChatState deletes the chat data of an account's former device, because the next device may belong to another
 // phone.
 func DeleteChatState(ctx context.Context, db *database.Client, c ownership.Cliente) error {
-	for _, table := range []string{"history_imports", "timers", "questions"} {
-		if _, err := db.Exec(ctx, "DELETE FROM "+table+" WHERE cliente = $1", int64(c)); err != nil {
-			return err
-		}
+	if err := deleteAtLink(ctx, db, c, schema.DeletedAtEveryLink); err != nil {
+		return err
 	}
+
 	// Release 0.2 left these rows behind when it erased an account.
 	for _, table := range []string{"known_numbers", "files"} {
 		if _, err := db.Exec(ctx, "DELETE FROM "+table+` WHERE cliente = $1

@@ -9,6 +9,7 @@ import (
 	"session-manager/node/store/chatindex"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
+	"session-manager/node/store/schema"
 )
 
 // FinishLink ends what applied only to an account's previous numbers: their bot pauses and unread chats. Call it in the transaction that
@@ -19,7 +20,7 @@ func FinishLink(ctx context.Context, db *database.Client, c ownership.Cliente, d
 		return err
 	}
 	if contacts.PhoneOf(previous) != contacts.PhoneOf(device.String()) {
-		if _, err := db.Exec(ctx, "DELETE FROM bot_pauses WHERE cliente = $1", int64(c)); err != nil {
+		if err := deleteAtLink(ctx, db, c, schema.DeletedWithNumber); err != nil {
 			return err
 		}
 	}
@@ -28,4 +29,14 @@ func FinishLink(ctx context.Context, db *database.Client, c ownership.Cliente, d
 		return err
 	}
 	return chatindex.MarkPreviousChatsRead(ctx, db, c)
+}
+
+// deleteAtLink deletes an account's rows in the tables whose Number is fate.
+func deleteAtLink(ctx context.Context, db *database.Client, c ownership.Cliente, fate schema.Fate) error {
+	for _, statement := range schema.Statements(func(t schema.Table) string { return t.RelinkSQL(fate) }) {
+		if _, err := db.Exec(ctx, statement, int64(c)); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -54,9 +54,6 @@ func (qs *Questions) Clear() {
 // MaxQuestions is the maximum number of questions cached per account, some 150 bytes each. The latest ones are kept.
 const MaxQuestions = 10_000
 
-// QuestionTTL is how long a question accepts an answer that doesn't quote it.
-const QuestionTTL = 7 * 24 * time.Hour
-
 // Question returns the open question in a chat, given all of the chat's addresses. If several addresses have one, the
 // latest wins. It returns the zero Question if there is none.
 func (qs *Questions) Question(chat ...string) (latest account.Question) {
@@ -67,7 +64,7 @@ func (qs *Questions) Question(chat ...string) (latest account.Question) {
 			latest = q
 		}
 	}
-	if time.Since(latest.AskedAt) > QuestionTTL {
+	if time.Since(latest.AskedAt) > account.QuestionTTL {
 		return account.Question{}
 	}
 	return latest

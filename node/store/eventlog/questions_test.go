@@ -77,10 +77,10 @@ func TestQuestionsSurviveATakeover(t *testing.T) {
 			func() error { return next.Questions.EndQuestion(ctx, storetest.Ana) },
 			func() error { return next.Purge.ErasePerson(ctx, []string{storetest.Ana}, func([]byte) {}) },
 			func() error {
-				if n, err := s.Pruner.PruneQuestions(ctx, time.Hour, 10); n != 0 || err != nil {
+				if n, err := s.Pruner.PruneTable(ctx, "questions", time.Hour, 10); n != 0 || err != nil {
 					t.Errorf("pruned %d recent questions, want 0: %v", n, err)
 				}
-				_, err := s.Pruner.PruneQuestions(ctx, -time.Hour, 10)
+				_, err := s.Pruner.PruneTable(ctx, "questions", -time.Hour, 10)
 				next.Questions.Clear() // drop the cache, as a restart would
 				return err
 			},

@@ -8,25 +8,8 @@ import (
 
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
+	"session-manager/node/store/schema"
 )
-
-// deletedDevice selects device $1 if its data must still be deleted. WhatsApp may have given its JID to a new device.
-const deletedDevice = "(SELECT f.jid FROM forgotten_devices f WHERE f.jid = $1 " +
-	"AND NOT EXISTS (SELECT 1 FROM clientes c WHERE c.jid = f.jid))"
-
-// eraseDeletedDevice deletes the rows of a deleted device from the large tables. Those in the small tables cascade from
-// its row in whatsmeow_device.
-var eraseDeletedDevice = []string{
-	database.BatchDelete("whatsmeow_message_secrets", "our_jid = "+deletedDevice, "our_jid, chat_jid, sender_jid, message_id"),
-	database.BatchDelete("whatsmeow_event_buffer", "our_jid = "+deletedDevice, "our_jid, ciphertext_hash"),
-	database.BatchDelete("whatsmeow_retry_buffer", "our_jid = "+deletedDevice, "our_jid, chat_jid, message_id"),
-	database.BatchDelete("whatsmeow_contacts", "our_jid = "+deletedDevice, "our_jid, their_jid"),
-	database.BatchDelete("whatsmeow_sessions", "our_jid = "+deletedDevice, "our_jid, their_id"),
-	database.BatchDelete("whatsmeow_identity_keys", "our_jid = "+deletedDevice, "our_jid, their_id"),
-	database.BatchDelete("whatsmeow_sender_keys", "our_jid = "+deletedDevice, "our_jid, chat_id, sender_id"),
-	database.BatchDelete("whatsmeow_privacy_tokens", "our_jid = "+deletedDevice, "our_jid, their_jid"),
-	database.BatchDelete("whatsmeow_app_state_mutation_macs", "jid = "+deletedDevice, "jid, name, version, index_mac"),
-}
 
 // MarkDeviceDeleted records that a device is no longer used. The caller's transaction must also remove the device from its
 // account.
@@ -84,13 +67,13 @@ func (e *Eraser) PruneDevices(ctx context.Context, _ time.Duration, limit int) (
 func DeleteDeviceBatch(ctx context.Context, db *database.Client, device string, limit int) (total int64, err error) {
 	err = db.DoTxn(ctx, nil, func(ctx context.Context) error {
 		total = 0
-		for _, statement := range eraseDeletedDevice {
+		for _, statement := range schema.Statements(schema.Table.EraseDeviceSQL) {
 			n, err := database.RowsAffected(db.Exec(ctx, statement, device, limit-int(total)))
 			if total += n; err != nil || total == int64(limit) {
 				return err
 			}
 		}
-		if _, err := db.Exec(ctx, "DELETE FROM whatsmeow_device WHERE jid = "+deletedDevice, device); err != nil {
+		if _, err := db.Exec(ctx, "DELETE FROM whatsmeow_device WHERE jid = "+schema.DeletedDevice, device); err != nil {
 			return err
 		}
 		_, err := db.Exec(ctx, "DELETE FROM forgotten_devices WHERE jid = $1", device)

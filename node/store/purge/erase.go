@@ -17,6 +17,7 @@ import (
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/outbox"
+	"session-manager/node/store/schema"
 	"session-manager/node/store/seal"
 	"session-manager/node/store/settings"
 )
@@ -52,25 +53,8 @@ func NewEraser(db *database.Client, directory *contacts.Directory, set *settings
 	return e
 }
 
-// eraseAccount deletes the rows of account $1 in the tables that may have many, except those of the outbox.
-var eraseAccount = []string{
-	eraseEventsSQL,
-	database.BatchDelete("sends", "cliente = $1", "cliente, key"),
-	database.BatchDelete("webhook_deliveries", "cliente = $1 AND webhook IN (SELECT id FROM webhooks WHERE cliente IN (0, $1))",
-		"webhook, cliente, sequence"),
-	database.BatchDelete("files", "cliente = $1", "cliente, id, sender"),
-	database.BatchDelete("questions", "cliente = $1", "cliente, chat"),
-	database.BatchDelete("history_imports", "cliente = $1", "cliente"),
-	database.BatchDelete("bot_pauses", "cliente = $1", "cliente, chat"),
-	database.BatchDelete("chatwoot_messages", "cliente = $1", "webhook, key"),
-	database.BatchDelete("chatwoot_contacts", "cliente = $1", "webhook, source_id"),
-	database.BatchDelete("number_forms", contacts.OwnFormCondition, "asked"),
-	database.BatchDelete("collection_macs", "cliente = $1", "cliente, name, index_mac"),
-	database.BatchDelete("collection_values", "cliente = $1", "cliente, name, path"),
-	database.BatchDelete("opt_outs", "cliente = $1", "cliente, phone, lid"),
-	database.BatchDelete("new_chats", "cliente = $1", "cliente, phone, lid"),
-	database.BatchDelete("story_recipients", "cliente = $1", "cliente, story, person"),
-}
+// eraseAccount deletes the rows of account $1 in the tables that may have many.
+var eraseAccount = slices.Concat(outbox.EraseStatements, []string{eraseEventsSQL}, schema.Statements(schema.Table.EraseAccountSQL))
 
 var eraseKnownNumbersSQL = database.BatchDelete("known_numbers", "cliente = $1", "cliente, lid")
 
@@ -88,7 +72,7 @@ var eraseBulky = []string{
 // next owner will do it. A long log is deleted in batches, so a call that runs out of time leaves less for the next
 // one. Run removes what is left of its device, and the copies in a SQLite file.
 func (e *Eraser) Erase(ctx context.Context, c ownership.Cliente, token ownership.Token) error {
-	if err := e.eraseInBatches(ctx, c, token, slices.Concat(outbox.EraseStatements, eraseAccount), int64(c)); err != nil {
+	if err := e.eraseInBatches(ctx, c, token, eraseAccount, int64(c)); err != nil {
 		return err
 	}
 	if err := e.eraseKnownNumbers(ctx, c, token); err != nil {

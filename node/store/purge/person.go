@@ -15,30 +15,7 @@ import (
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/redact"
-)
-
-// These statements delete the rows of device $1 or account $1 that name the person with the LID $3 and the number $4. schema.Tables says
-// why other rows stay.
-var (
-	erasePersonOfDevice = []string{
-		database.BatchDelete("whatsmeow_contacts", "our_jid = $1 AND their_jid IN ($3, $4)", "our_jid, their_jid"),
-		database.BatchDelete("whatsmeow_chat_settings", "our_jid = $1 AND chat_jid IN ($3, $4)", "our_jid, chat_jid"),
-		database.BatchDelete("whatsmeow_retry_buffer", "our_jid = $1 AND chat_jid IN ($3, $4)", "our_jid, chat_jid, message_id"),
-		database.BatchDelete("whatsmeow_message_secrets", "our_jid = $1 AND (chat_jid IN ($3, $4) OR sender_jid IN ($3, $4))",
-			"our_jid, chat_jid, sender_jid, message_id"),
-	}
-	erasePersonOfAccount = []string{
-		database.BatchDelete("collection_values", "cliente = $1 AND (chat IN ($3, $4) OR sender IN ($3, $4))", "cliente, name, path"),
-		database.BatchDelete("timers", "cliente = $1 AND (chat = $3 AND seconds = 0 OR chat = $4)", "cliente, chat"),
-		database.BatchDelete("questions", "cliente = $1 AND chat IN ($3, $4)", "cliente, chat"),
-		database.BatchDelete("bot_pauses", "cliente = $1 AND chat IN ($3, $4)", "cliente, chat"),
-		database.BatchDelete("chatwoot_messages", "cliente = $1 AND chat IN ($3, $4)", "webhook, key"),
-		database.BatchDelete("chatwoot_contacts", "cliente = $1 AND (chat IN ($3, $4) OR lid = $3 AND lid <> '')", "webhook, source_id"),
-		// The row stays with the person's hash, so that they still count against the daily limit of statuses.
-		`UPDATE story_recipients SET lid = '' WHERE (cliente, story, person) IN (
-			SELECT cliente, story, person FROM story_recipients WHERE cliente = $1 AND lid <> '' AND lid IN ($3, $4) LIMIT $2)`,
-		database.BatchDelete("number_forms", contacts.OwnFormCondition+" AND known || '@s.whatsapp.net' IN ($3, $4)", "asked"),
-	}
+	"session-manager/node/store/schema"
 )
 
 // person holds both addresses of a person. An unknown address is the zero JID.
@@ -91,17 +68,13 @@ func (a *Account) ErasePerson(ctx context.Context, jids address.Chat, onFile fun
 	if err := a.eraseFilesOf(ctx, p, onFile); err != nil {
 		return err
 	}
-	if err := a.eraseAll(ctx, erasePersonOfDevice, device, database.DeleteBatchSize, p.lid.String(), p.pn.String()); err != nil {
-		return err
-	}
-	if err := a.eraseCopiesWith(ctx, device, redacted.Digits()); err != nil {
-		return err
-	}
 	if err := a.keepTimer(ctx, p); err != nil {
 		return err
 	}
-	if err := a.eraseAll(ctx, erasePersonOfAccount, int64(a.guard.Hold.Cliente()), database.DeleteBatchSize,
-		p.lid.String(), p.pn.String()); err != nil {
+	if err := a.eraseRowsOf(ctx, device, p.lid.String(), p.pn.String()); err != nil {
+		return err
+	}
+	if err := a.eraseCopiesWith(ctx, device, redacted.Digits()); err != nil {
 		return err
 	}
 	if err := a.eraseOtherForm(ctx, device, address.Phone(otherForm)); err != nil {
@@ -130,10 +103,7 @@ func (a *Account) eraseOtherForm(ctx context.Context, device, jid string) error 
 	}
 
 	defer a.parts.Container.EvictPerson(jid, jid)
-	if err := a.eraseAll(ctx, erasePersonOfDevice, device, database.DeleteBatchSize, jid, jid); err != nil {
-		return err
-	}
-	return a.eraseAll(ctx, erasePersonOfAccount, int64(c), database.DeleteBatchSize, jid, jid)
+	return a.eraseRowsOf(ctx, device, jid, jid)
 }
 
 // erasePairOf deletes the person's pair of addresses. It comes last, because a repeated call needs the pair to find the other data.
@@ -169,12 +139,21 @@ func personOf(known contacts.Person) (p person) {
 	return p
 }
 
-// eraseAll repeats each statement until it deletes no more.
-func (a *Account) eraseAll(ctx context.Context, statements []string, args ...any) error {
-	for _, statement := range statements {
+// eraseRowsOf erases the rows that schema.Tables selects for the person with these JIDs.
+func (a *Account) eraseRowsOf(ctx context.Context, device, lid, pn string) error {
+	for _, table := range slices.Backward(schema.Tables) {
+		statement := table.ErasePersonSQL()
+		if statement == "" {
+			continue
+		}
+		var owner any = int64(a.guard.Hold.Cliente())
+		if table.Device != "" {
+			owner = device
+		}
+
 		for deleted := int64(database.DeleteBatchSize); deleted == database.DeleteBatchSize; {
 			err := a.guard.Transact(ctx, func(ctx context.Context) (err error) {
-				deleted, err = database.RowsAffected(a.guard.DB.Exec(ctx, statement, args...))
+				deleted, err = database.RowsAffected(a.guard.DB.Exec(ctx, statement, owner, lid, pn, database.DeleteBatchSize))
 				return err
 			})
 			if err != nil {

@@ -5,9 +5,11 @@ import (
 	"database/sql"
 	_ "embed"
 	"errors"
+	"fmt"
 	"time"
 
 	"session-manager/node/store/database"
+	"session-manager/node/store/schema"
 )
 
 // These deletions don't check the fence: they depend on age alone, not on who owns the account.
@@ -17,8 +19,6 @@ var (
 	eraseDeadLettersSQL string
 	//go:embed statements/prune_files.sql
 	pruneFilesSQL string
-	//go:embed statements/prune_new_chats.sql
-	pruneNewChatsSQL string
 	//go:embed statements/prune_sends.sql
 	pruneSendsSQL string
 	//go:embed statements/prune_events.sql
@@ -48,34 +48,14 @@ func DeleteDeadLetters(ctx context.Context, db *database.Client, webhook string,
 	return database.RowsAffected(db.Exec(ctx, eraseDeadLettersSQL, webhook, limit))
 }
 
-// PruneQuestions deletes at most limit questions that were asked longer ago than age, and returns how many.
-func (p *Pruner) PruneQuestions(ctx context.Context, age time.Duration, limit int) (int64, error) {
-	n, err := database.RowsAffected(p.db.Exec(ctx, `DELETE FROM questions WHERE (cliente, chat) IN (
-		SELECT cliente, chat FROM questions WHERE asked_at < $1::bigint ORDER BY asked_at LIMIT $2)`,
-		database.Micros(time.Now().Add(-age)), limit))
-	return n, p.db.WrapError(err)
-}
+// PruneTable deletes at most limit rows of a table whose schema.Expiry.Column is older than age, and returns how many.
+func (p *Pruner) PruneTable(ctx context.Context, name string, age time.Duration, limit int) (int64, error) {
+	table, _ := schema.Find(name)
+	if table.Expiry.Column == "" {
+		return 0, fmt.Errorf("the table %s declares no expiry column", name)
+	}
 
-// PruneBotPauses deletes at most limit pauses that ended longer ago than age, and returns how many. It skips chats that need a person.
-func (p *Pruner) PruneBotPauses(ctx context.Context, age time.Duration, limit int) (int64, error) {
-	n, err := database.RowsAffected(p.db.Exec(ctx, `DELETE FROM bot_pauses WHERE (cliente, chat) IN (
-		SELECT cliente, chat FROM bot_pauses WHERE ends_at < $1::bigint AND needs_person_since = 0 ORDER BY ends_at LIMIT $2)
-		AND ends_at < $1::bigint AND needs_person_since = 0`,
-		database.Micros(time.Now().Add(-age)), limit))
-	return n, p.db.WrapError(err)
-}
-
-// PruneChatwootMessages deletes at most limit records of bridged messages that are older than age, and returns how many.
-func (p *Pruner) PruneChatwootMessages(ctx context.Context, age time.Duration, limit int) (int64, error) {
-	n, err := database.RowsAffected(p.db.Exec(ctx, `DELETE FROM chatwoot_messages WHERE (webhook, key) IN (
-		SELECT webhook, key FROM chatwoot_messages WHERE created_at < $1::bigint ORDER BY created_at LIMIT $2)`,
-		database.Micros(time.Now().Add(-age)), limit))
-	return n, p.db.WrapError(err)
-}
-
-// PruneNewChats deletes at most limit records of chats that were started longer ago than age, and returns how many.
-func (p *Pruner) PruneNewChats(ctx context.Context, age time.Duration, limit int) (int64, error) {
-	n, err := database.RowsAffected(p.db.Exec(ctx, pruneNewChatsSQL, database.Micros(time.Now().Add(-age)), limit))
+	n, err := database.RowsAffected(p.db.Exec(ctx, table.PruneSQL(), database.Micros(time.Now().Add(-age)), limit))
 	return n, p.db.WrapError(err)
 }
 

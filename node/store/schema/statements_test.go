@@ -61,7 +61,7 @@ func TestRule11EveryWriteIsFencedOrExempt(t *testing.T) {
 	t.Parallel()
 	unfenced := make(map[string]int)
 	for _, s := range storetest.AllStatements() {
-		if s.Writes() && !s.InTransaction && !checksOneFence(s) && !checksManyFences(s) {
+		if s.Writes() && !s.Derived && !s.InTransaction && !checksOneFence(s) && !checksManyFences(s) {
 			name, _, _ := strings.Cut(strings.ReplaceAll(s.Name, "[", "#"), "#")
 			unfenced[name]++
 		}
@@ -90,8 +90,8 @@ var exemptWrites = map[string]int{
 	"device.Collections.putBatch":           7,
 	"chatindex.MarkPreviousChatsRead":       1,
 	"device.Delete":                         3,
-	"device.DeleteChatState":                2,
-	"device.FinishLink":                     2,
+	"device.DeleteChatState":                1,
+	"device.FinishLink":                     1,
 	"eventlog.Delete":                       2,
 	"purge.MarkDeviceDeleted":               1,
 	"purge.markMovingDevicesDeleted":        1,
@@ -101,10 +101,10 @@ var exemptWrites = map[string]int{
 	"outbox.Queue.Release":                  1,
 	"outbox.Queue.putResults":               2,
 	"outbox.EraseStatements":                3,
-	"purge.eraseAccount":                    14,
 	"purge.eraseEventsSQL":                  1,
-	"purge.erasePersonOfAccount":            8,
-	"purge.erasePersonOfDevice":             4,
+	"schema.Table.EraseAccountSQL":          1,
+	"schema.Table.ErasePersonSQL":           1,
+	"schema.Table.RelinkSQL":                1,
 
 	// This runs only if deleteUnpairedSQL, which locks the fence, has deleted a row in the same transaction.
 	"purge.Eraser.DeleteUnpaired": 1,
@@ -166,33 +166,28 @@ var exemptWrites = map[string]int{
 	"admin.quarantineSQL": 1,
 
 	// These depend on the age or number of rows, not on the owner.
-	"contacts.NumberForms.PutForm":       1,
-	"outbox.Store.Prune":                 1,
-	"purge.Pruner.PruneBotPauses":        1,
-	"purge.Pruner.PruneChatwootMessages": 1,
-	"purge.Pruner.PruneCrashes":          1,
-	"purge.Pruner.PruneHeartbeats":       1,
-	"purge.Pruner.PruneQuestions":        1,
-	"purge.Pruner.PruneStories":          1,
-	"purge.Pruner.startSweep":            3,
-	"purge.setSecretExpirySQL":           1,
-	"purge.pruneDeadLettersSQL":          1,
-	"purge.pruneEventsSQL":               1,
-	"purge.pruneFilesSQL":                1,
-	"purge.pruneHashesSQL":               1,
-	"purge.pruneNewChatsSQL":             1,
-	"purge.pruneSecretsSQL":              1,
-	"purge.pruneSendsSQL":                1,
-	"purge.pruneTextsSQL":                1,
-	"purge.trimEventsSQL":                1,
-	"purge.trimPreKeysSQL":               1,
-	"webhooks.addExpiredSQL":             1,
-	"webhooks.deleteExpiredSQL":          1,
+	"contacts.NumberForms.PutForm": 1,
+	"outbox.Store.Prune":           1,
+	"purge.Pruner.PruneCrashes":    1,
+	"purge.Pruner.PruneHeartbeats": 1,
+	"purge.Pruner.startSweep":      3,
+	"purge.setSecretExpirySQL":     1,
+	"purge.pruneDeadLettersSQL":    1,
+	"purge.pruneEventsSQL":         1,
+	"purge.pruneFilesSQL":          1,
+	"purge.pruneHashesSQL":         1,
+	"purge.pruneSecretsSQL":        1,
+	"purge.pruneSendsSQL":          1,
+	"purge.pruneTextsSQL":          1,
+	"purge.trimEventsSQL":          1,
+	"purge.trimPreKeysSQL":         1,
+	"webhooks.addExpiredSQL":       1,
+	"webhooks.deleteExpiredSQL":    1,
 
 	// These delete rows whose device or webhook is gone.
-	"purge.DeleteDeviceBatch":   2,
-	"purge.eraseDeletedDevice":  9,
-	"purge.eraseDeadLettersSQL": 1,
+	"purge.DeleteDeviceBatch":     2,
+	"schema.Table.EraseDeviceSQL": 1,
+	"purge.eraseDeadLettersSQL":   1,
 
 	// Any node may change this data, whoever owns the account.
 	"admin.AuditLog.PutAuditEntry":    2,
@@ -272,9 +267,10 @@ var exemptWrites = map[string]int{
 	"dump.transfer.putMove":       1,
 	"dump.transfer.lockState":     3,
 
-	// A migration, and the template of other statements.
-	"database.BatchDelete": 1,
-	"device.addColumn":     1,
+	// A migration, and the templates of other statements.
+	"database.BatchDelete":     1,
+	"schema.Table.batchDelete": 1,
+	"device.addColumn":         1,
 }
 
 // TestSQLiteTranslationMatchesGoldenFile shows reviewers what SQLite runs, because the translation happens at run time.

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"session-manager/node/store/database"
+	"session-manager/node/store/schema"
 )
 
 // source is the parsed code of the store packages. Its maps are keyed by "package.name".
@@ -66,8 +67,28 @@ func readStatements() ([]Statement, error) {
 			src.statements[i].InTransaction = src.inside[name] && !src.outside[name]
 		}
 	}
+	src.derive()
 	slices.SortStableFunc(src.statements, func(a, b Statement) int { return strings.Compare(a.Name, b.Name) })
 	return src.statements, nil
+}
+
+// derive records the statements that package schema builds at run time.
+func (src *source) derive() {
+	for _, table := range schema.Tables {
+		for purpose, text := range map[string]string{
+			"account": table.EraseAccountSQL(),
+			"device":  table.EraseDeviceSQL(),
+			"person":  table.ErasePersonSQL(),
+			"link":    table.RelinkSQL(schema.DeletedAtEveryLink),
+			"number":  table.RelinkSQL(schema.DeletedWithNumber),
+			"prune":   table.PruneSQL(),
+		} {
+			if text != "" {
+				name := fmt.Sprintf("schema.%s[%s]", purpose, table.Name)
+				src.statements = append(src.statements, Statement{Name: name, Text: text, Derived: true})
+			}
+		}
+	}
 }
 
 // declare records the package-level values of a file, and reads the SQL files that it embeds.

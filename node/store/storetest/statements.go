@@ -16,6 +16,8 @@ type Statement struct {
 	File string // the embedded file, if it has one
 	// InTransaction reports whether every use is within a function literal that is passed to a fenced transaction.
 	InTransaction bool
+	// Derived reports whether the statement comes from a declaration in schema.Tables. Its Name is "schema.purpose[table]".
+	Derived bool
 }
 
 var (
