@@ -21,6 +21,7 @@ type Table struct {
 	Kept     string // why they stay
 
 	// Every table of an account or a device declares these three, except that a device's rows always go with the linked number.
+	// A shared table declares Person if it can hold an address.
 	Person  Fate // of the rows that name a person, when that person's data is deleted
 	Number  Fate // of the rows that belong to the linked number, when another number is linked
 	Content Fate // of the content of messages, when their events expire

@@ -35,8 +35,9 @@ var Tables = []Table{
 	{Name: "key_holders", Shared: "the reports of nodes that have a key file"},
 	{Name: "nodes", Shared: "the nodes that have not shut down cleanly"},
 	{Name: "message_totals", Key: "slot", Shared: "hourly numbers of messages", Bounded: true},
-	{Name: "api_keys", Shared: "the hashes and grants of API keys", Expiry: swept},
-	{Name: "acts", Shared: "the audit log"},
+	{Name: "api_keys", Shared: "the hashes and grants of API keys",
+		Person: Fate{Kept: "only an operator changes the chats that a key is limited to"}, Expiry: swept},
+	{Name: "acts", Shared: "the audit log", Person: Fate{Kept: "entries are never changed, and the numbers in their paths are shortened"}},
 
 	// Accounts.
 	{Name: "clientes", Key: "cliente", Account: "cliente", Bounded: true, ErasedBy: lastTransaction,
@@ -104,7 +105,8 @@ var Tables = []Table{
 
 	// Webhooks.
 	{Name: "webhooks", Account: "cliente", ErasedBy: lastTransaction,
-		Person: None, Number: None, Content: None, Secret: []string{"config"}},
+		Person: Fate{Kept: "a webhook that ignores the person's chat must still ignore it"}, Number: None, Content: None,
+		Secret: []string{"config"}},
 	{Name: "webhook_cursors", Key: "cliente, webhook", Account: "cliente", Bounded: true, ErasedBy: lastTransaction,
 		Person: None, Number: None, Content: None},
 	{Name: "webhook_deliveries", Key: "webhook, cliente, sequence", Account: "cliente",
@@ -124,7 +126,8 @@ var Tables = []Table{
 		Person: Fate{By: "outbox.Queue.EraseChats"}, Number: Fate{Kept: "the items fail when they are due, so that callers learn of it"},
 		Content: Fate{Kept: "a message is here until it is sent, and a failed one until its item expires with the events"},
 		Expiry:  Expiry{Job: "outbox_items"}, Plain: []string{"body_hash", "message"}},
-	{Name: "paused_batches", Account: "cliente", ErasedBy: cascade, Person: None, Number: None, Content: None},
+	{Name: "paused_batches", Account: "cliente", ErasedBy: cascade,
+		Person: Fate{Kept: "a batch must stay paused, even if its tag names the person"}, Number: None, Content: None},
 	{Name: "outbox_files", Account: "cliente", ErasedBy: "outbox.EraseStatements",
 		Person: Fate{By: "outbox.Queue.EraseChats"}, Number: None, Content: unsent, Plain: []string{"content"}},
 	{Name: "outbox_item_files", Account: "cliente", ErasedBy: "outbox.EraseStatements", Person: None, Number: None, Content: None},
@@ -146,7 +149,8 @@ var Tables = []Table{
 		Shared: "the forms in which WhatsApp knows phone numbers; the key begins with the account that asked",
 		Rows:   "asked LIKE $1::bigint || '/%'",
 		Person: Fate{Where: "known || '@s.whatsapp.net' IN ($2, $3)"}},
-	{Name: "whatsmeow_lid_map", Key: "lid", Shared: "pairs of a phone number and a LID", Bounded: true},
+	{Name: "whatsmeow_lid_map", Key: "lid", Shared: "pairs of a phone number and a LID", Bounded: true,
+		Person: Fate{By: "purge.Account.erasePairOf", Kept: "other accounts may know the pair"}},
 
 	// Devices.
 	{Name: "forgotten_devices", Device: "jid", ErasedBy: "purge.DeleteDeviceBatch",
