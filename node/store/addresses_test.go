@@ -43,7 +43,8 @@ func TestTablesWithAddressesDeclareAPerson(t *testing.T) {
 			continue
 		}
 
-		query := "SELECT name FROM pragma_table_info('" + table.Name + "') WHERE type LIKE 'text' OR type LIKE '%char%' OR type LIKE 'json%'"
+		query := "SELECT name FROM pragma_table_info('" + table.Name + "') " +
+			"WHERE type LIKE 'text' OR type LIKE '%char%' OR type LIKE 'json%'"
 		for _, column := range storetest.Column(t, s, query) {
 			if column != table.Device && !slices.Contains(strings.Fields(impersonalColumns[table.Name]), column) {
 				t.Errorf("If %s.%s can hold a person's address, declare the table's Person in node/store/schema/tables.go. "+

@@ -116,7 +116,8 @@ func TestOnlyTheSweepDeletesOldHashes(t *testing.T) {
 		for _, device := range []*wastore.Device{first, second} {
 			for i, days := range []int{15, 13, 13, 13, 15, 15, 15} {
 				storetest.Exec(t, s, `INSERT INTO whatsmeow_event_buffer (our_jid, ciphertext_hash, server_timestamp, insert_timestamp)
-					VALUES ($1, $2, 1, $3)`, device.ID.String(), bytes.Repeat([]byte{byte(i)}, 32), time.Now().AddDate(0, 0, -days).UnixMilli())
+					VALUES ($1, $2, 1, $3)`,
+					device.ID.String(), bytes.Repeat([]byte{byte(i)}, 32), time.Now().AddDate(0, 0, -days).UnixMilli())
 			}
 		}
 		count := func() int { return len(storetest.Column(t, s, "SELECT our_jid FROM whatsmeow_event_buffer")) }

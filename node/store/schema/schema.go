@@ -35,8 +35,8 @@ type Table struct {
 
 // Fate says what becomes of some of a table's data.
 type Fate struct {
-	// Where selects a person's rows, which are deleted. It must use both $2 and $3, the JIDs of their LID and their phone number. An unknown
-	// JID is empty.
+	// Where selects a person's rows, which are deleted. It must use both $2 and $3, the JIDs of their LID and their phone number.
+	// An unknown JID is empty.
 	Where string
 	Set   string // assignments that replace the deletion, after which Where must no longer match
 
