@@ -6556,76 +6556,118 @@ components:
       type: object
       required: [proxy, device_name, reject_calls, reject_calls_text, mark_read, send_pace_ms, history]
       properties:
+        # generated: settings
         proxy:
           type: [string, "null"]
           description: >-
-            The proxy for connections to WhatsApp: `socks5://` or `http://`, then optionally `USER:PASSWORD@`, then `HOST:PORT`. It applies
-            from the next login. Responses mask the password.
+            The proxy for connections to WhatsApp, from the next login: `socks5://` or `http://`, then optionally `USER:PASSWORD@`, then
+            `HOST:PORT`. Responses mask the password. `null` uses the node's `--proxy`. Defaults to `null`.
         device_name:
           type: [string, "null"]
-          description: The name in the phone's list of linked devices. It applies the next time the account is linked.
-        reject_calls: {type: boolean, description: Whether to reject incoming calls automatically.}
+          description: >-
+            The name in the phone's list of linked devices. Applies from the next link, with a new QR code. Defaults to `null`.
+        reject_calls:
+          type: boolean
+          description: >-
+            Rejects incoming calls with a busy signal. Defaults to `false`.
         reject_calls_text:
           type: string
-          description: A text to send to rejected callers, at most once an hour each. If it is empty, nothing is sent.
-        mark_read: {type: boolean, description: Whether to mark incoming messages as read automatically.}
+          description: >-
+            A message for callers that `reject_calls` rejected, unless it is empty. Each gets it at most once an hour. Defaults to `""`.
+        mark_read:
+          type: boolean
+          description: >-
+            Marks incoming messages as read. Defaults to `false`.
         send_pace_ms:
           type: integer
-          description: The minimum time between two messages, in milliseconds. Up to 50% random jitter is added.
           minimum: 0
           maximum: 3600000
+          description: >-
+            The minimum time between messages, in milliseconds, plus up to 50% jitter. An early send gets 429 `RATE_LIMITED`, or waits if it
+            has `Prefer: wait=SECONDS`. A retry of a message that may have been sent doesn't wait. Defaults to `0`.
         history:
           type: string
-          description: "Which of the phone's messages the next link imports: `none`, the `recent` ones, or the `full` history."
           enum: [none, recent, full]
-        link_previews: {type: boolean, description: "Whether Cloud API texts with `preview_url` get a link preview."}
-        label: {type: [string, "null"], description: "Your own name for the account, of up to 100 characters."}
+          description: >-
+            `recent` or `full` imports the phone's messages at the next link. Defaults to `"none"`.
+        label:
+          type: [string, "null"]
+          description: >-
+            Your name for the account. It is returned with the account and in lists. Defaults to `null`.
+        link_previews:
+          type: boolean
+          description: >-
+            Adds a link preview to Cloud API texts that have `preview_url`. `POST /send` uses its own `link_preview` field. Defaults to
+            `false`.
+        pause_bot_minutes:
+          type: integer
+          minimum: 0
+          maximum: 43200
+          description: >-
+            How long a message from the phone, or with `by_person`, pauses the bot in its private chat. With 0, no message does. Defaults to
+            `0`.
+        bot_turns_per_hour:
+          type: integer
+          minimum: 0
+          maximum: 1000
+          description: >-
+            How often a bot may answer in one chat within an hour before the chat needs a person. With 0, there is no limit. Defaults to
+            `0`.
+        keep_active:
+          type: boolean
+          description: >-
+            Goes online for five minutes a day, so that the account stays linked. Defaults to `true`.
+        expected_phone:
+          type: [string, "null"]
+          description: >-
+            The only number that the next link accepts, with its country code. `null` allows any. Defaults to `null`.
         outbox_pace_ms:
           type: integer
-          description: The minimum time between outbox messages, in milliseconds, plus up to 50% jitter. A lower value applies at once.
           minimum: 0
           maximum: 3600000
+          description: >-
+            The minimum time between messages from the outbox, in milliseconds, plus up to 50% jitter. A lower value applies immediately.
+            `send_pace_ms` also applies. Defaults to `3000`.
         sending_hours:
-          description: When the outbox sends. `null` means at any time. An update replaces the whole object.
           anyOf: [{$ref: "#/components/schemas/SendingHours"}, {type: "null"}]
+          description: >-
+            The daily window in which the outbox sends, such as
+            `{"from":"09:00","to":"20:00","timezone":"Europe/Madrid","days":["mon","tue"]}`. If `to` is earlier than `from`, the window ends
+            on the next day. `days` is optional, and names the days on which it opens. An update replaces the whole object. `null` allows
+            any time. Defaults to `null`.
         new_chats_per_day:
           type: [integer, "null"]
-          description: How many chats with new people the account may start in any 24 hours. `null` means no limit.
           minimum: 1
           maximum: 100000
+          description: >-
+            The maximum number of new chats that the account starts in any 24 hours. Beyond it, `POST /send` gets 429 `NEW_CHAT_LIMIT` and
+            the outbox waits. `null` or `0` means no limit. Defaults to `null`.
         opt_out_keywords:
           type: array
-          description: >-
-            A private message that is just one of these words adds its sender to the opt-out list. Case, accents, spaces, skin tones
-            and punctuation are ignored.
           maxItems: 50
           items: {type: string}
+          description: >-
+            Words or phrases of up to 50 characters. A private message that is just one of them, ignoring case, accents, spaces, punctuation
+            and emoji, adds its sender to the opt-out list. A keyword without letters or digits matches the same symbols, in any skin tone.
+            Defaults to `[]`.
         opt_in_keywords:
           type: array
-          description: A private message that is just one of these words removes its sender from the opt-out list.
           maxItems: 50
           items: {type: string}
+          description: >-
+            Like `opt_out_keywords`, but removes the sender from the opt-out list. A keyword can't be in both lists. Defaults to `[]`.
+        opt_out_reply:
+          type: string
+          description: >-
+            A message that is sent once to a person who opts out with a keyword, unless it is empty. Defaults to `""`.
+        reply_after_opt_out:
+          type: boolean
+          description: >-
+            Lets a person answer someone who writes again after opting out, with `by_person`. Defaults to `false`.
+        # end: settings
         warning:
           type: string
           description: Names a keyword that looks like a list, or says that a full import won't be kept. Only an update returns it.
-        opt_out_reply:
-          type: string
-          description: A text to send once to a person who opts out with a keyword. If it is empty, nothing is sent.
-        reply_after_opt_out:
-          type: boolean
-          description: Whether a reply with `by_person` may go to someone who has written again since opting out.
-        keep_active:
-          type: boolean
-          description: Whether the account goes online for five minutes a day, so that WhatsApp keeps it linked. On by default.
-        expected_phone:
-          type: [string, "null"]
-          description: The only number that can be linked, with its country code. `null` allows any.
-        pause_bot_minutes:
-          type: integer
-          description: How long a message from the phone, or with `by_person`, pauses the bot in its private chat. `0` means never.
-        bot_turns_per_hour:
-          type: integer
-          description: How often a bot may answer in one chat within an hour before the chat needs a person. `0` means no limit.
     AccountState:
       type: string
       description: An account's connection state. Only `READY` can send messages.
@@ -9172,86 +9214,122 @@ components:
       type: object
       additionalProperties: false
       properties:
+        # generated: settings patch
         proxy:
           type: [string, "null"]
-          description: >-
-            The proxy for connections to WhatsApp: `socks5://` or `http://`, then optionally `USER:PASSWORD@`, then `HOST:PORT`. It applies
-            from the next login. Responses mask the password.
           pattern: "^((socks5h?|http)://([^\\s/?#]+@)?([^\\s/?#@:\\[\\]]+|\\[[0-9A-Fa-f:.]+\\]):(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3})/?)?$"
+          description: >-
+            The proxy for connections to WhatsApp, from the next login: `socks5://` or `http://`, then optionally `USER:PASSWORD@`, then
+            `HOST:PORT`. Responses mask the password. `null` uses the node's `--proxy`. Defaults to `null`.
         device_name:
           type: [string, "null"]
-          description: The name in the phone's list of linked devices. It applies the next time the account is linked.
           pattern: "^[^\\x00-\\x1f\\x7f-\\x9f]{0,50}$"
-        reject_calls: {type: [boolean, "null"], description: Whether to reject incoming calls automatically.}
+          description: >-
+            The name in the phone's list of linked devices. Applies from the next link, with a new QR code. Defaults to `null`.
+        reject_calls:
+          type: [boolean, "null"]
+          description: >-
+            Rejects incoming calls with a busy signal. Defaults to `false`.
         reject_calls_text:
           type: [string, "null"]
-          description: A text to send to rejected callers, at most once an hour each. If it is empty, nothing is sent.
           maxLength: 4096
-        mark_read: {type: [boolean, "null"], description: Whether to mark incoming messages as read automatically.}
+          description: >-
+            A message for callers that `reject_calls` rejected, unless it is empty. Each gets it at most once an hour. Defaults to `""`.
+        mark_read:
+          type: [boolean, "null"]
+          description: >-
+            Marks incoming messages as read. Defaults to `false`.
         send_pace_ms:
           type: [integer, "null"]
-          description: The minimum time between two messages, in milliseconds. Up to 50% random jitter is added.
           minimum: 0
           maximum: 3600000
+          description: >-
+            The minimum time between messages, in milliseconds, plus up to 50% jitter. An early send gets 429 `RATE_LIMITED`, or waits if it
+            has `Prefer: wait=SECONDS`. A retry of a message that may have been sent doesn't wait. Defaults to `0`.
         history:
           type: [string, "null"]
-          description: "Which of the phone's messages the next link imports: `none`, the `recent` ones, or the `full` history."
           enum: [none, recent, full, null]
-        link_previews: {type: [boolean, "null"], description: "Whether Cloud API texts with `preview_url` get a link preview."}
+          description: >-
+            `recent` or `full` imports the phone's messages at the next link. Defaults to `"none"`.
         label:
           type: [string, "null"]
-          description: Your own name for the account, of up to 100 characters.
           pattern: "^[^\\x00-\\x1f\\x7f-\\x9f]{0,100}$"
-        outbox_pace_ms:
-          type: [integer, "null"]
-          description: The minimum time between outbox messages, in milliseconds, plus up to 50% jitter. A lower value applies at once.
-          minimum: 0
-          maximum: 3600000
-        sending_hours:
-          description: When the outbox sends. `null` means at any time. An update replaces the whole object.
-          anyOf: [{$ref: "#/components/schemas/SendingHours"}, {type: "null"}]
-        new_chats_per_day:
-          type: [integer, "null"]
-          description: How many chats with new people the account may start in any 24 hours. `null` and `0` mean no limit.
-          minimum: 0
-          maximum: 100000
-        opt_out_keywords:
-          type: [array, "null"]
           description: >-
-            A private message that is just one of these words adds its sender to the opt-out list. Case, accents, spaces, skin tones
-            and punctuation are ignored.
-          maxItems: 50
-          items: {$ref: "#/components/schemas/Keyword"}
-        opt_in_keywords:
-          type: [array, "null"]
-          description: A private message that is just one of these words removes its sender from the opt-out list.
-          maxItems: 50
-          items: {$ref: "#/components/schemas/Keyword"}
-        warning: {description: "Ignored, so that you can send a response back."}
-        opt_out_reply:
-          type: [string, "null"]
-          description: A text to send once to a person who opts out with a keyword. If it is empty, nothing is sent.
-          maxLength: 4096
-        reply_after_opt_out:
+            Your name for the account. It is returned with the account and in lists. Defaults to `null`.
+        link_previews:
           type: [boolean, "null"]
-          description: Whether a reply with `by_person` may go to someone who has written again since opting out.
+          description: >-
+            Adds a link preview to Cloud API texts that have `preview_url`. `POST /send` uses its own `link_preview` field. Defaults to
+            `false`.
+        pause_bot_minutes:
+          type: [integer, "null"]
+          minimum: 0
+          maximum: 43200
+          description: >-
+            How long a message from the phone, or with `by_person`, pauses the bot in its private chat. With 0, no message does. Defaults to
+            `0`.
+        bot_turns_per_hour:
+          type: [integer, "null"]
+          minimum: 0
+          maximum: 1000
+          description: >-
+            How often a bot may answer in one chat within an hour before the chat needs a person. With 0, there is no limit. Defaults to
+            `0`.
         keep_active:
           type: [boolean, "null"]
-          description: Whether the account goes online for five minutes a day, so that WhatsApp keeps it linked. On by default.
+          description: >-
+            Goes online for five minutes a day, so that the account stays linked. Defaults to `true`.
         expected_phone:
           type: [string, "null"]
           pattern: "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){6,14})?$"
-          description: The only number that can be linked, with its country code. `null` allows any.
-        pause_bot_minutes:
+          description: >-
+            The only number that the next link accepts, with its country code. `null` allows any. Defaults to `null`.
+        outbox_pace_ms:
           type: [integer, "null"]
-          description: How long a message from the phone, or with `by_person`, pauses the bot in its private chat. `0` means never.
           minimum: 0
-          maximum: 43200
-        bot_turns_per_hour:
+          maximum: 3600000
+          description: >-
+            The minimum time between messages from the outbox, in milliseconds, plus up to 50% jitter. A lower value applies immediately.
+            `send_pace_ms` also applies. Defaults to `3000`.
+        sending_hours:
+          anyOf: [{$ref: "#/components/schemas/SendingHours"}, {type: "null"}]
+          description: >-
+            The daily window in which the outbox sends, such as
+            `{"from":"09:00","to":"20:00","timezone":"Europe/Madrid","days":["mon","tue"]}`. If `to` is earlier than `from`, the window ends
+            on the next day. `days` is optional, and names the days on which it opens. An update replaces the whole object. `null` allows
+            any time. Defaults to `null`.
+        new_chats_per_day:
           type: [integer, "null"]
-          description: How often a bot may answer in one chat within an hour before the chat needs a person. `0` means no limit.
           minimum: 0
-          maximum: 1000
+          maximum: 100000
+          description: >-
+            The maximum number of new chats that the account starts in any 24 hours. Beyond it, `POST /send` gets 429 `NEW_CHAT_LIMIT` and
+            the outbox waits. `null` or `0` means no limit. Defaults to `null`.
+        opt_out_keywords:
+          type: [array, "null"]
+          maxItems: 50
+          items: {$ref: "#/components/schemas/Keyword"}
+          description: >-
+            Words or phrases of up to 50 characters. A private message that is just one of them, ignoring case, accents, spaces, punctuation
+            and emoji, adds its sender to the opt-out list. A keyword without letters or digits matches the same symbols, in any skin tone.
+            Defaults to `[]`.
+        opt_in_keywords:
+          type: [array, "null"]
+          maxItems: 50
+          items: {$ref: "#/components/schemas/Keyword"}
+          description: >-
+            Like `opt_out_keywords`, but removes the sender from the opt-out list. A keyword can't be in both lists. Defaults to `[]`.
+        opt_out_reply:
+          type: [string, "null"]
+          maxLength: 4096
+          description: >-
+            A message that is sent once to a person who opts out with a keyword, unless it is empty. Defaults to `""`.
+        reply_after_opt_out:
+          type: [boolean, "null"]
+          description: >-
+            Lets a person answer someone who writes again after opting out, with `by_person`. Defaults to `false`.
+        # end: settings patch
+        warning: {description: "Ignored, so that you can send a response back."}
     UpdateWebhookRequest:
       type: object
       additionalProperties: false

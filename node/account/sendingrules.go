@@ -1,20 +1,9 @@
 package account
 
-import (
-	"fmt"
-	"time"
-	"unicode/utf8"
-)
+import "time"
 
 // DefaultOutboxPace is the minimum time between two messages of the outbox, unless an account sets another.
 const DefaultOutboxPace = 3 * time.Second
-
-const (
-	// maxNewChatsPerDay is the largest limit on new chats that can be set.
-	maxNewChatsPerDay = 100_000
-	// maxOptOutReply is the maximum length of OptOutReply, in characters.
-	maxOptOutReply = 4096
-)
 
 // SendingRules are the settings that protect an account's number. The zero value has only the default pace.
 type SendingRules struct {
@@ -39,31 +28,4 @@ func (r *SendingRules) OutboxPace() time.Duration {
 // LimitsNewChats reports whether an account that has started n chats within NewChatWindow has to wait before the next one.
 func (r *SendingRules) LimitsNewChats(n int) bool {
 	return r.NewChatsPerDay > 0 && n >= r.NewChatsPerDay
-}
-
-// check validates the rules. Its error wraps ErrInvalidSetting and describes the problem.
-func (r *SendingRules) check() error {
-	if pace := r.OutboxPaceMillis; pace != nil && (*pace < 0 || *pace > int(MaxSendPace.Milliseconds())) {
-		return fmt.Errorf("%w: outbox_pace_ms must be between 0 and %d", ErrInvalidSetting, MaxSendPace.Milliseconds())
-	}
-	if err := r.Hours.check(); err != nil {
-		return err
-	}
-	if r.NewChatsPerDay < 0 || r.NewChatsPerDay > maxNewChatsPerDay {
-		return fmt.Errorf("%w: new_chats_per_day must be between 1 and %d, or null for no limit", ErrInvalidSetting, maxNewChatsPerDay)
-	}
-	if err := checkKeywords("opt_out_keywords", r.OptOutKeywords.List()); err != nil {
-		return err
-	}
-	if err := checkKeywords("opt_in_keywords", r.OptInKeywords.List()); err != nil {
-		return err
-	}
-	if word, found := r.OptInKeywords.overlap(r.OptOutKeywords); found {
-		return fmt.Errorf("%w: %q cannot be in both opt_out_keywords and opt_in_keywords; case, accents, punctuation and spaces are ignored",
-			ErrInvalidSetting, word)
-	}
-	if utf8.RuneCountInString(r.OptOutReply) > maxOptOutReply {
-		return fmt.Errorf("%w: opt_out_reply must be at most %d characters", ErrInvalidSetting, maxOptOutReply)
-	}
-	return nil
 }

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"session-manager/node/codes"
 )
@@ -52,6 +50,66 @@ type Settings struct {
 	HasBotPauses bool `json:"-"` // the bot may be paused in some chat
 }
 
+// SettingTable lists the settings that callers can change, in the order of the response. Parsing, validation, the manual and the OpenAPI
+// document follow from it.
+var SettingTable = []Setting{
+	{Name: "proxy", Field: func(s *Settings) any { return (*ProxySetting)(&s.Proxy) }, ZeroIsNull: true,
+		Description: "The [proxy](#proxies) for connections to WhatsApp, from the next login: `socks5://` or `http://`, then optionally " +
+			"`USER:PASSWORD@`, then `HOST:PORT`. Responses mask the password. `null` uses the node's `--proxy`."},
+	{Name: "device_name", Field: func(s *Settings) any { return &s.DeviceName }, Max: 50, SingleLine: true, ZeroIsNull: true,
+		Description: "The name in the phone's list of linked devices. Applies from the next link, with a new QR code."},
+	{Name: "reject_calls", Field: func(s *Settings) any { return &s.RejectCalls },
+		Description: "Rejects incoming calls with a busy signal."},
+	{Name: "reject_calls_text", Field: func(s *Settings) any { return &s.RejectCallsText }, Max: 4096,
+		Description: "A message for callers that `reject_calls` rejected, unless it is empty. Each gets it at most once an hour."},
+	{Name: "mark_read", Field: func(s *Settings) any { return &s.MarkRead },
+		Description: "Marks incoming messages as read."},
+	{Name: "send_pace_ms", Field: func(s *Settings) any { return &s.SendPace }, Max: maxPaceMillis, AffectsOutbox: true,
+		Description: "The minimum time between messages, in milliseconds, plus up to 50% jitter. An early send gets 429 `RATE_LIMITED`, or " +
+			"waits if it has `Prefer: wait=SECONDS`. A retry of a message that may have been sent doesn't wait."},
+	{Name: "history", Field: func(s *Settings) any { return &s.History }, Choices: []string{HistoryNone, HistoryRecent, HistoryFull},
+		Description: "`recent` or `full` [imports the phone's messages](history.md) at the next link."},
+	{Name: "label", Field: func(s *Settings) any { return &s.Label }, Max: 100, SingleLine: true, ZeroIsNull: true,
+		Description: "Your name for the account. It is returned with the account and in lists."},
+	{Name: "link_previews", Field: func(s *Settings) any { return &s.LinkPreviews },
+		Description: "Adds a link preview to Cloud API texts that have `preview_url`. `POST /send` uses its own `link_preview` field."},
+	{Name: "pause_bot_minutes", Field: func(s *Settings) any { return &s.PauseBotMinutes }, Max: MaxBotPauseMinutes,
+		Description: "How long a message from the phone, or with `by_person`, [pauses the bot](bot-reference.md#pausing-the-bot) in its " +
+			"private chat. With 0, no message does."},
+	{Name: "bot_turns_per_hour", Field: func(s *Settings) any { return &s.BotTurnsPerHour }, Max: maxBotTurns,
+		Description: "How often a bot may [answer in one chat](bot-reference.md#limit-the-bots-turns) within an hour before the chat needs a " +
+			"person. With 0, there is no limit."},
+	{Name: "keep_active", Field: func(s *Settings) any { return (*InvertedSetting)(&s.NoKeepActive) },
+		Description: "Goes online for five minutes a day, so that the account [stays linked](linking.md#keep-the-account-linked)."},
+	{Name: "expected_phone", Field: func(s *Settings) any { return (*PhoneSetting)(&s.ExpectedPhone) }, ZeroIsNull: true,
+		Description: "The [only number](linking.md#allow-only-one-number) that the next link accepts, with its country code. `null` allows " +
+			"any."},
+	{Name: "outbox_pace_ms", Field: func(s *Settings) any { return &s.Rules.OutboxPaceMillis }, Max: maxPaceMillis, AffectsOutbox: true,
+		Default: int(DefaultOutboxPace.Milliseconds()),
+		Description: "The minimum time between messages from the outbox, in milliseconds, plus up to 50% jitter. A lower value applies " +
+			"immediately. `send_pace_ms` also applies."},
+	{Name: "sending_hours", Field: func(s *Settings) any { return &s.Rules.Hours }, ZeroIsNull: true, AffectsOutbox: true,
+		Description: "The daily window in which the outbox sends, such as " +
+			"`{\"from\":\"09:00\",\"to\":\"20:00\",\"timezone\":\"Europe/Madrid\",\"days\":[\"mon\",\"tue\"]}`. If `to` is earlier than " +
+			"`from`, the window ends on the next day. `days` is optional, and names the days on which it opens. An update replaces the whole " +
+			"object. `null` allows any time."},
+	{Name: "new_chats_per_day", Field: func(s *Settings) any { return &s.Rules.NewChatsPerDay }, Max: 100_000, ZeroIsNull: true,
+		AffectsOutbox: true,
+		Description: "The maximum number of new chats that the account starts in any 24 hours. Beyond it, `POST /send` gets 429 " +
+			"`NEW_CHAT_LIMIT` and the outbox waits. `null` or `0` means no limit."},
+	{Name: "opt_out_keywords", Field: func(s *Settings) any { return &s.Rules.OptOutKeywords }, Max: maxKeywords, AffectsOutbox: true,
+		Description: "Words or phrases of up to 50 characters. A private message that is just one of them, ignoring case, accents, spaces, " +
+			"punctuation and emoji, adds its sender to the opt-out list. A keyword without letters or digits matches the same symbols, in any " +
+			"skin tone."},
+	{Name: "opt_in_keywords", Field: func(s *Settings) any { return &s.Rules.OptInKeywords }, Max: maxKeywords, AffectsOutbox: true,
+		Description: "Like `opt_out_keywords`, but removes the sender from the opt-out list. A keyword can't be in both lists."},
+	{Name: "opt_out_reply", Field: func(s *Settings) any { return &s.Rules.OptOutReply }, Max: 4096, AffectsOutbox: true,
+		Description: "A message that is sent once to a person who opts out with a keyword, unless it is empty."},
+	{Name: "reply_after_opt_out", Field: func(s *Settings) any { return &s.Rules.ReplyAfterOptOut }, AffectsOutbox: true,
+		Description: "Lets a person [answer](bans.md#answer-a-person-who-has-opted-out) someone who writes again after opting out, with " +
+			"`by_person`."},
+}
+
 // MaxWatched is the maximum number of presence subscriptions per account.
 const MaxWatched = 500
 
@@ -89,53 +147,24 @@ func (s Settings) ImportsHistory() bool {
 // ErrInvalidSetting means that a setting has an invalid value.
 var ErrInvalidSetting = codes.InvalidSetting.New("invalid setting")
 
-const (
-	// maxDeviceName is the number of characters of a device name that a phone shows.
-	maxDeviceName = 50
-	// maxLabel is the maximum length of Label, in characters.
-	maxLabel = 100
-	// maxRejectText is the maximum length of RejectCallsText, in characters.
-	maxRejectText = 4096
-	// MaxSendPace is the largest send pace that can be set.
-	MaxSendPace = time.Hour
-)
+// MaxSendPace is the largest send pace that can be set.
+const MaxSendPace = time.Hour
+
+const maxPaceMillis = int(MaxSendPace / time.Millisecond)
 
 // Check validates the settings. Its error wraps ErrInvalidSetting and describes the problem.
 func (s *Settings) Check() error {
-	if _, err := ParseProxy(s.Proxy); s.Proxy != "" && err != nil {
-		return err
-	}
-	if utf8.RuneCountInString(s.DeviceName) > maxDeviceName || !utf8.ValidString(s.DeviceName) {
-		return fmt.Errorf("%w: device_name must be at most %d characters", ErrInvalidSetting, maxDeviceName)
-	}
-	for _, r := range s.DeviceName {
-		if unicode.IsControl(r) {
-			return fmt.Errorf("%w: device_name must not contain control characters", ErrInvalidSetting)
+	for _, setting := range SettingTable {
+		if err := setting.check(setting.Field(s)); err != nil {
+			return err
 		}
 	}
-	if utf8.RuneCountInString(s.Label) > maxLabel || strings.ContainsFunc(s.Label, unicode.IsControl) {
-		return fmt.Errorf("%w: label must have at most %d characters and no control characters", ErrInvalidSetting, maxLabel)
+
+	if word, found := s.Rules.OptInKeywords.overlap(s.Rules.OptOutKeywords); found {
+		return fmt.Errorf("%w: %q cannot be in both opt_out_keywords and opt_in_keywords; case, accents, punctuation and spaces are ignored",
+			ErrInvalidSetting, word)
 	}
-	if utf8.RuneCountInString(s.RejectCallsText) > maxRejectText {
-		return fmt.Errorf("%w: reject_calls_text must be at most %d characters", ErrInvalidSetting, maxRejectText)
-	}
-	if s.SendPace < 0 || s.SendPace > int(MaxSendPace.Milliseconds()) {
-		return fmt.Errorf("%w: send_pace_ms must be between 0 and %d", ErrInvalidSetting, MaxSendPace.Milliseconds())
-	}
-	if s.PauseBotMinutes < 0 || s.PauseBotMinutes > MaxBotPauseMinutes {
-		return fmt.Errorf("%w: pause_bot_minutes must be between 0 and %d", ErrInvalidSetting, MaxBotPauseMinutes)
-	}
-	if s.BotTurnsPerHour < 0 || s.BotTurnsPerHour > maxBotTurns {
-		return fmt.Errorf("%w: bot_turns_per_hour must be between 0 and %d", ErrInvalidSetting, maxBotTurns)
-	}
-	if err := s.Rules.check(); err != nil {
-		return err
-	}
-	switch s.History {
-	case "", HistoryNone, HistoryRecent, HistoryFull:
-		return nil
-	}
-	return fmt.Errorf("%w: history must be %q, %q or %q", ErrInvalidSetting, HistoryNone, HistoryRecent, HistoryFull)
+	return nil
 }
 
 // ParseProxy parses a proxy URL: socks5://HOST:PORT or http://HOST:PORT, optionally with USER:PASSWORD@ before the

@@ -2,6 +2,8 @@ package account
 
 import (
 	"errors"
+	"reflect"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -37,5 +39,30 @@ func TestSettingsAreChecked(t *testing.T) {
 	}
 	if got := RedactProxy("socks5://u:s3cret@h:1"); strings.Contains(got, "s3cret") || !strings.Contains(got, "u:") {
 		t.Errorf("got %s, want the user without the password", got)
+	}
+}
+
+// A setting is stored under its name in the API, which never changes.
+func TestEverySettingHasOneRow(t *testing.T) {
+	var set Settings
+	rows := make(map[uintptr][]string) // by the address of their field
+	for _, setting := range SettingTable {
+		address := reflect.ValueOf(setting.Field(&set)).Pointer()
+		rows[address] = append(rows[address], setting.Name)
+	}
+
+	withoutRow := []string{"ProxyTrusted", "Online", "Watched", "Rules"}
+	for _, parent := range []any{&set, &set.Rules} {
+		for field, value := range reflect.ValueOf(parent).Elem().Fields() {
+			stored, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+			if stored == "-" || slices.Contains(withoutRow, field.Name) {
+				continue
+			}
+
+			want := []string{strings.TrimPrefix(stored, "no_")} // the prefix of an InvertedSetting
+			if got := rows[value.Addr().Pointer()]; !slices.Equal(got, want) {
+				t.Errorf("%s has the rows %q in SettingTable, want %q", field.Name, got, want)
+			}
+		}
 	}
 }

@@ -36,14 +36,21 @@ func TestJSONEncodingsAreStable(t *testing.T) {
 		"group-settings": &GroupSettings{},     // hashed for idempotency keys
 		"reupload":       &Reupload{},          // sent to the owner
 		"snapshot":       &Snapshot{},          // stored
-		"settings":       &Settings{},          // stored
-		"sending-rules":  &SendingRules{},      // stored
 		"webhook":        &Webhook{},           // stored
 		"audit-entry":    &AuditEntry{},        // stored
 		"process":        &ownership.Process{}, // sent to the crash watcher
 	} {
 		check(name+"/zero", value)
 		fill(reflect.ValueOf(value).Elem(), new(0))
+		check(name+"/full", value)
+	}
+
+	// The settings are read from the file, so that it needn't list new ones. TestEverySettingHasOneRow pins their stored names.
+	for name, value := range map[string]any{"settings": &Settings{}, "sending-rules": &SendingRules{}} {
+		check(name+"/zero", value)
+		if err := json.Unmarshal([]byte(want[name+"/full"]), value); err != nil {
+			t.Error(err)
+		}
 		check(name+"/full", value)
 	}
 }

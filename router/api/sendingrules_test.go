@@ -5,7 +5,6 @@ import (
 	"errors"
 	"log/slog"
 	"net/http"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -97,16 +96,6 @@ func TestInvalidSendingRulesAreExplained(t *testing.T) {
 		_, err := patchSettings(account.Settings{Rules: account.SendingRules{OptOutKeywords: "baja"}}, "{"+patch+"}")
 		if !errors.Is(err, account.ErrInvalidSetting) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.80s: got %v, want %s", patch, err, want)
-		}
-	}
-}
-
-func TestEveryRuleCanBeSet(t *testing.T) {
-	t.Parallel()
-	for field := range reflect.TypeFor[account.SendingRules]().Fields() {
-		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-		if ruleSetters[name] == nil || !strings.Contains(ErrInvalidSettings.Error(), name) {
-			t.Errorf("%s is missing from ruleSetters or ErrInvalidSettings", name)
 		}
 	}
 }

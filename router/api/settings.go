@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -60,36 +59,22 @@ func (h *Handler) changedSettings(set account.Settings) call.Response {
 	return settingsWithWarning(set, strings.Join(warnings, "; "))
 }
 
+// settingsWithWarning joins the fields itself, because a map would lose their order.
 func settingsWithWarning(set account.Settings, warning string) call.Response {
-	body := struct {
-		Proxy       *string `json:"proxy"`
-		DeviceName  *string `json:"device_name"`
-		RejectCalls bool    `json:"reject_calls"`
-		RejectText  string  `json:"reject_calls_text"`
-		MarkRead    bool    `json:"mark_read"`
-		SendPace    int     `json:"send_pace_ms"`
-		History     string  `json:"history"`
-		Label       *string `json:"label"`
-		Previews    bool    `json:"link_previews"`
-		PauseBot    int     `json:"pause_bot_minutes"`
-		BotTurns    int     `json:"bot_turns_per_hour"`
-		linkingBody
-		rulesBody
-		Warning string `json:"warning,omitempty"`
-	}{rest.OrNull(account.RedactProxy(set.Proxy)), rest.OrNull(set.DeviceName), set.RejectCalls, set.RejectCallsText, set.MarkRead,
-		set.SendPace, account.HistoryNone, rest.OrNull(set.Label), set.LinkPreviews, set.PauseBotMinutes, set.BotTurnsPerHour,
-		showLinking(&set), showRules(&set.Rules), warning}
-	if set.History != "" {
-		body.History = set.History
+	var fields []string
+	add := func(name string, value any) {
+		text, _ := json.Marshal(value) // all settings can be marshaled
+		fields = append(fields, fmt.Sprintf("%q:%s", name, text))
 	}
-	return call.JSON(http.StatusOK, body)
-}
 
-// ErrInvalidSettings means that a request to change settings has an unknown field.
-var ErrInvalidSettings = fmt.Errorf("%w: the body is a JSON object of proxy, device_name, reject_calls, reject_calls_text, mark_read, "+
-	"send_pace_ms, history, label, link_previews, outbox_pace_ms, sending_hours, new_chats_per_day, opt_out_keywords, "+
-	"opt_in_keywords, opt_out_reply, reply_after_opt_out, pause_bot_minutes, bot_turns_per_hour, keep_active, expected_phone",
-	account.ErrInvalidSetting)
+	for _, setting := range account.SettingTable {
+		add(setting.Name, showSetting(setting, &set))
+	}
+	if warning != "" {
+		add("warning", warning)
+	}
+	return call.Response{Status: http.StatusOK, Body: []byte("{" + strings.Join(fields, ",") + "}")}
+}
 
 // ParseSettings parses a patch of an account's settings. null restores a default, and absent fields are unchanged.
 // Sending back the masked proxy URL keeps its password.
@@ -101,48 +86,36 @@ func ParseSettings(body []byte) (func(*account.Settings) error, error) {
 	delete(in, "warning") // callers may send a response back
 
 	return func(set *account.Settings) error {
-		proxy := set.Proxy
-		fields := map[string]any{
-			"proxy": &set.Proxy, "device_name": &set.DeviceName, "reject_calls": &set.RejectCalls,
-			"reject_calls_text": &set.RejectCallsText, "mark_read": &set.MarkRead, "send_pace_ms": &set.SendPace, "history": &set.History,
-			"label": &set.Label, "link_previews": &set.LinkPreviews, "pause_bot_minutes": &set.PauseBotMinutes,
-			"bot_turns_per_hour": &set.BotTurnsPerHour,
-		}
 		for name, value := range in {
-			if setRule := ruleSetters[name]; setRule != nil {
-				if err := setRule(&set.Rules, name, value); err != nil {
-					return err
-				}
-				continue
-			}
-			if setLinking := linkingSetters[name]; setLinking != nil {
-				if err := setLinking(set, name, value); err != nil {
-					return err
-				}
-				continue
-			}
-			field, known := fields[name]
-			if !known {
-				return fmt.Errorf("%w: unknown field %q", ErrInvalidSettings, name)
-			}
-			if err := setField(field, name, value); err != nil {
+			setting, err := findSetting(name)
+			if err != nil {
 				return err
 			}
-		}
-		if set.Proxy != "" && set.Proxy == account.RedactProxy(proxy) {
-			set.Proxy = proxy
+			if err := decodeSetting(setting.Field(set), name, value); err != nil {
+				return err
+			}
 		}
 		return set.Check()
 	}, nil
 }
 
-// setField decodes the value of a setting into the variable that field points to. null sets the zero value.
-func setField(field any, name string, value json.RawMessage) error {
-	reflect.ValueOf(field).Elem().SetZero()
-	if !jsonbody.Unmarshal(value, field) {
-		return fmt.Errorf("%w: %s must be %s", account.ErrInvalidSetting, name, jsonbody.Expected(field))
+// findSetting returns the setting with the given name, or an error that lists all names.
+func findSetting(name string) (account.Setting, error) {
+	var names []string
+	for _, setting := range account.SettingTable {
+		if setting.Name == name {
+			return setting, nil
+		}
+		names = append(names, setting.Name)
 	}
-	return nil
+	return account.Setting{}, fmt.Errorf("%w: the body is a JSON object of %s: unknown field %q",
+		account.ErrInvalidSetting, strings.Join(names, ", "), name)
+}
+
+// affectsOutbox reports whether a patch of the settings may let waiting items go.
+func affectsOutbox(patch []byte) bool {
+	fields, _ := jsonbody.Object(patch) // an invalid patch has no fields
+	return slices.ContainsFunc(account.SettingTable, func(s account.Setting) bool { return s.AffectsOutbox && fields[s.Name] != nil })
 }
 
 // SettingsStore holds the settings of accounts.
