@@ -2,11 +2,13 @@ package router
 
 import (
 	"maps"
+	"math/bits"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/getkin/kin-openapi/openapi3"
 	"gopkg.in/yaml.v3"
 
 	"session-manager/router/call"
@@ -66,6 +68,36 @@ func TestEmptyAccountHeaderIsRejected(t *testing.T) {
 				t.Errorf("%s: %d %s", path, got.code, got.body)
 			}
 			fetch(t, "GET", "http://"+r.public+"/health", "", cliente)
+		}
+	}
+}
+
+// The router retries by default, so a route that declares nothing could take effect twice.
+func TestWritingRoutesDeclareHowTheyAreRetried(t *testing.T) {
+	t.Parallel()
+	spec, err := openapi3.NewLoader().LoadFromData(openAPI)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	r := start(t, newFixture(), func(c *Config) { c.Emulator = "http://" + reservedAddress(t) })
+	for _, a := range slices.Concat(r.actions(), r.cloudActions()) {
+		method, path, _ := strings.Cut(a.Route, " ")
+		if a.Route == "" || method == "GET" {
+			continue
+		}
+
+		declared := a.Flags & (call.Idempotent | call.Repeatable | call.NoRetry | call.Command)
+		if bits.OnesCount(uint(declared)) != 1 {
+			t.Errorf("%s needs exactly one of the flags Idempotent, Repeatable, NoRetry and Command", a.Route)
+		}
+
+		item := spec.Paths.Find(path)
+		if item == nil || item.GetOperation(method) == nil { // TestOpenAPIHasAllRoutes checks this
+			continue
+		}
+		if item.GetOperation(method).Parameters.GetByInAndName("header", "Idempotency-Key") != nil && declared != call.Idempotent {
+			t.Errorf("%s is documented to take an Idempotency-Key, so it must be Idempotent", a.Route)
 		}
 	}
 }

@@ -20,10 +20,10 @@ func (h *Handler) clusterRoutes() []call.Action {
 
 		operatorRoute("GET /cluster", call.Contract, h.Cluster),
 		operatorRoute("GET /owners/{cliente}", 0, h.Owner),
-		commandRoute("PUT /owners/{cliente}/target", "", call.HasBody|call.Audited, h.Target),
-		commandRoute("DELETE /owners/{cliente}/target", "", call.Audited, h.Untarget),
-		commandRoute("PUT /drains/{node}", "", call.Audited|call.Sweeping, h.Drain),
-		commandRoute("DELETE /drains/{node}", "", call.Audited, h.Undrain),
+		commandRoute("PUT /owners/{cliente}/target", "", call.HasBody|call.Audited|call.Repeatable, h.Target),
+		commandRoute("DELETE /owners/{cliente}/target", "", call.Audited|call.Repeatable, h.Untarget),
+		commandRoute("PUT /drains/{node}", "", call.Audited|call.Sweeping|call.Repeatable, h.Drain),
+		commandRoute("DELETE /drains/{node}", "", call.Audited|call.Repeatable, h.Undrain),
 	}
 }
 

@@ -22,8 +22,8 @@ import (
 func (h *Handler) keyRoutes() []call.Action {
 	return []call.Action{
 		commandRoute("GET /keys", "limit cursor", 0, h.ListKeys),
-		commandRoute("POST /keys", "", call.HasBody|call.Audited, h.CreateKey),
-		commandRoute("DELETE /keys/{name}", "", call.Audited, h.RevokeKey),
+		commandRoute("POST /keys", "", call.HasBody|call.Audited|call.NoRetry, h.CreateKey),
+		commandRoute("DELETE /keys/{name}", "", call.Audited|call.Repeatable, h.RevokeKey),
 		{Name: "key", Route: "GET /key", Scope: keys.Read, Account: call.NoAccount, Flags: call.AnyKey, Local: h.OwnKey},
 	}
 }

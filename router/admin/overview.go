@@ -18,7 +18,7 @@ func (h *Handler) overviewRoutes() []call.Action {
 		{Name: "overview", Route: "GET /overview", Scope: keys.Read, Account: call.ByHeaderOrAll, Query: "limit",
 			Flags: call.OwnAccounts | call.Expensive | call.Slow, Local: h.withOverview(overview)},
 		operatorRoute("GET /cluster/missing", 0, h.withOverview(listMissingNodes)),
-		commandRoute("DELETE /cluster/missing/{node}", "", call.Audited, h.withOverview(dismissNode)),
+		commandRoute("DELETE /cluster/missing/{node}", "", call.Audited|call.Repeatable, h.withOverview(dismissNode)),
 	}
 }
 

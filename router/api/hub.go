@@ -20,7 +20,7 @@ func (h *Handler) hubRoutes() []call.Action {
 		{Name: "hub-session", Route: "GET /api/session-manager/sessions/{name}", Scope: keys.Read, Account: call.ByHubName, Number: 4,
 			Flags: call.Contract | call.Quick, Owner: Show(h.HubSession), Local: h.ForwardIfExists},
 		{Name: "hub-qr", Route: "POST /api/session-manager/sessions/{name}/qr", Scope: keys.Control, Account: call.ByHubName, Number: 5,
-			Flags: call.Contract, Owner: h.HubQR},
+			Flags: call.Contract | call.Repeatable, Owner: h.HubQR},
 		{Name: "front-status", Route: "GET /api/whatsapp/{cliente}/status", Scope: keys.Read, Account: call.ByPath, Number: 6,
 			Flags: call.Contract | call.Quick, Owner: Show(h.FrontStatus)},
 	}

@@ -25,7 +25,8 @@ const PairingCodeNumber = 16
 func (h *Handler) pairingRoutes() []call.Action {
 	const steps = call.HasBody | call.Slow | call.Audited
 	return []call.Action{
-		{Name: "pairing-code", Route: "POST /pairing-code", Scope: keys.Control, Number: PairingCodeNumber, Flags: steps, Owner: h.PairingCode},
+		{Name: "pairing-code", Route: "POST /pairing-code", Scope: keys.Control, Number: PairingCodeNumber, Flags: steps | call.Repeatable,
+			Owner: h.PairingCode},
 		{Name: "passkey", Route: "GET /passkey", Scope: keys.Control, Number: 17, Flags: call.Quick, Owner: Show(Passkey)},
 		{Name: "passkey-answer", Route: "POST /passkey", Scope: keys.Control, Number: 18, Flags: steps | call.NoRetry, Owner: h.AnswerPasskey},
 		{Name: "passkey-confirm", Route: "POST /passkey/confirm", Scope: keys.Control, Number: 19,

@@ -28,7 +28,7 @@ func (h *Handler) settingsRoutes() []call.Action {
 	return []call.Action{
 		{Name: "sessions", Route: "GET /session/settings", Scope: keys.Control, Local: h.ShowSettings},
 		{Name: "settings", Route: "PATCH /session/settings", Scope: keys.Control, Number: reloadSettingsNumber,
-			Flags: call.HasBody | call.Audited, Owner: h.ReadSettings, Local: h.ChangeSettings},
+			Flags: call.HasBody | call.Audited | call.Repeatable, Owner: h.ReadSettings, Local: h.ChangeSettings},
 	}
 }
 

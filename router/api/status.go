@@ -17,7 +17,7 @@ import (
 func (h *Handler) statusRoutes() []call.Action {
 	return []call.Action{
 		{Name: "status", Route: "GET /status", Scope: keys.Read, Number: 0, Flags: call.Contract | call.Quick, Owner: Show(h.Status)},
-		{Name: "connect", Route: "POST /connect", Scope: keys.Control, Number: 7, Flags: call.Contract, Owner: h.Connect},
+		{Name: "connect", Route: "POST /connect", Scope: keys.Control, Number: 7, Flags: call.Contract | call.Repeatable, Owner: h.Connect},
 		{Name: "disconnect", Route: "POST /disconnect", Scope: keys.Control, Number: 14,
 			Flags: call.Command | call.Audited | call.MustExist | call.Contract, Owner: h.Disconnect, Local: h.disconnectIfExists},
 	}

@@ -37,15 +37,17 @@ type Action struct {
 // Flags describe how the router treats an action.
 type Flags uint32
 
-// Action flags.
+// Action flags. Each route other than a GET declares how it is retried, with one of Idempotent, Repeatable, NoRetry and Command. The
+// router acts on that when it forwards the request to an Owner.
 const (
 	Contract         Flags = 1 << iota // a legacy route, whose responses must not change by a byte
 	Quick                              // read-only, and a running session responds immediately
 	HasBody                            // the request has a body
 	Slow                               // the timeout is 25 s instead of 4.5 s
-	Idempotent                         // can be retried under its Idempotency-Key
+	Idempotent                         // a change that can be retried, under its Idempotency-Key if needed; a lost response means 504
+	Repeatable                         // can be retried without a key, and is harmless enough that a lost response means 503
 	NoRetry                            // must not be retried after an unknown outcome
-	Command                            // a command to an account
+	Command                            // a command to an account, which can be retried without a key; a timeout means 504
 	MustExist                          // starts no session for an account that doesn't exist
 	Audited                            // recorded in the audit log
 	Deletes                            // a missing account means that an earlier attempt deleted it

@@ -81,8 +81,8 @@ type handler struct {
 func Routes(base *api.Handler, cfg Config) []call.Action {
 	h := &handler{api: base, cfg: cfg, lookups: make(chan struct{}, maxLookups)}
 	return []call.Action{
-		{Name: "chatwoot", Route: "POST /chatwoot/{id}/{token}", Account: call.NoAccount, Flags: call.HasBody | call.SignedByChatwoot,
-			CheckToken: h.checkToken, Local: h.serve},
+		{Name: "chatwoot", Route: "POST /chatwoot/{id}/{token}", Account: call.NoAccount,
+			Flags: call.HasBody | call.SignedByChatwoot | call.Repeatable, CheckToken: h.checkToken, Local: h.serve},
 	}
 }
 

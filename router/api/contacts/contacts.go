@@ -21,7 +21,8 @@ func (h *handler) contactRoutes() []call.Action {
 	return []call.Action{
 		{Name: "people", Route: "GET /contacts", Scope: keys.Read, Query: "q limit cursor", Flags: call.Expensive, Local: h.ListContacts},
 		{Name: "contact", Route: "GET /contacts/{number}", Scope: keys.Read, Number: 21, Flags: call.Slow, Owner: h.Contact},
-		{Name: "contacts", Route: "POST /contacts/check", Scope: keys.Read, Number: 22, Flags: call.HasBody | call.Slow, Owner: h.Contacts},
+		{Name: "contacts", Route: "POST /contacts/check", Scope: keys.Read, Number: 22, Flags: call.HasBody | call.Slow | call.Repeatable,
+			Owner: h.Contacts},
 		{Name: "person", Route: "GET /contacts/{number}/picture", Scope: keys.Read, Number: 44, Flags: call.Slow, Query: "size",
 			Owner: h.Picture},
 		{Name: "person", Route: "GET /contacts/{number}/about", Scope: keys.Read, Number: 45, Flags: call.Slow, Owner: h.About},

@@ -12,9 +12,12 @@ import (
 
 func (h *handler) presenceRoutes() []call.Action {
 	return []call.Action{
-		{Name: "settings", Route: "POST /presence", Scope: keys.Control, Flags: call.HasBody | call.Audited, Local: h.SetPresence},
-		{Name: "settings", Route: "PUT /chats/{chat}/presence", Scope: keys.Control, Flags: call.Audited, Local: h.WatchPresence},
-		{Name: "settings", Route: "DELETE /chats/{chat}/presence", Scope: keys.Control, Flags: call.Audited, Local: h.UnwatchPresence},
+		{Name: "settings", Route: "POST /presence", Scope: keys.Control, Flags: call.HasBody | call.Audited | call.Repeatable,
+			Local: h.SetPresence},
+		{Name: "settings", Route: "PUT /chats/{chat}/presence", Scope: keys.Control, Flags: call.Audited | call.Repeatable,
+			Local: h.WatchPresence},
+		{Name: "settings", Route: "DELETE /chats/{chat}/presence", Scope: keys.Control, Flags: call.Audited | call.Repeatable,
+			Local: h.UnwatchPresence},
 	}
 }
 

@@ -35,8 +35,9 @@ func Routes(base *api.Handler, address string) []call.Action {
 
 	h := handler{base, newPhones(address)}
 	return []call.Action{
-		{Name: "emulator", Route: "POST /emulator/link", Scope: keys.Control, Flags: call.Slow, Local: h.link},
-		{Name: "emulator", Route: "POST /emulator/contact", Scope: keys.Send, Flags: call.Slow | call.HasBody, Local: h.actAsContact},
+		{Name: "emulator", Route: "POST /emulator/link", Scope: keys.Control, Flags: call.Slow | call.Repeatable, Local: h.link},
+		{Name: "emulator", Route: "POST /emulator/contact", Scope: keys.Send, Flags: call.Slow | call.HasBody | call.NoRetry,
+			Local: h.actAsContact},
 	}
 }
 

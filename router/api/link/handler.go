@@ -61,9 +61,9 @@ func Routes(base *api.Handler, cfg Config) []call.Action {
 	return []call.Action{
 		{Name: "link", Route: "POST /session/link", Scope: keys.Control,
 			Flags: call.HasBody | call.Idempotent | call.Audited | call.NeedsCredential, Local: h.create},
-		{Name: "link", Route: "DELETE /session/link", Scope: keys.Control, Flags: call.Audited, Local: h.revoke},
+		{Name: "link", Route: "DELETE /session/link", Scope: keys.Control, Flags: call.Audited | call.Repeatable, Local: h.revoke},
 		{Name: "link-page", Route: "GET /link/status", Account: call.NoAccount, Flags: call.NeedsCredential, Local: h.withToken(h.status)},
 		{Name: "link-page", Route: "POST /link/pairing-code", Account: call.NoAccount,
-			Flags: call.NeedsCredential | call.HasBody | call.Slow | call.Audited, Local: h.withToken(h.pairingCode)},
+			Flags: call.NeedsCredential | call.HasBody | call.Slow | call.Audited | call.Repeatable, Local: h.withToken(h.pairingCode)},
 	}
 }

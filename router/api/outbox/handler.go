@@ -99,8 +99,10 @@ func Routes(base *api.Handler, cfg Config) []call.Action {
 		{Name: "outbox", Route: "GET /outbox", Scope: keys.Read, Flags: call.Expensive | call.Slow | call.TakesCountry,
 			Query: "limit cursor state tag to default_country since result error format separator", Local: h.withStores(h.list)},
 		{Name: "outbox", Route: "GET /outbox/{id}", Scope: keys.Read, Local: h.withStores(h.show)},
-		{Name: "outbox-cancel", Route: "DELETE /outbox/{id}", Scope: keys.Send, Flags: call.Audited, Local: h.withStores(h.cancel)},
-		{Name: "outbox-cancel", Route: "DELETE /outbox", Scope: keys.Send, Flags: call.Slow | call.Sweeping | call.TakesCountry | call.Audited,
+		{Name: "outbox-cancel", Route: "DELETE /outbox/{id}", Scope: keys.Send, Flags: call.Audited | call.Repeatable,
+			Local: h.withStores(h.cancel)},
+		{Name: "outbox-cancel", Route: "DELETE /outbox", Scope: keys.Send,
+			Flags: call.Slow | call.Sweeping | call.TakesCountry | call.Audited | call.Repeatable,
 			Query: "tag to default_country", Local: h.withStores(h.cancelAll), Number: 98, Owner: identifyRecipient},
 
 		{Name: "batches", Route: "GET /batches", Scope: keys.Read, Flags: call.Expensive | call.Slow, Query: "limit cursor",
@@ -108,7 +110,8 @@ func Routes(base *api.Handler, cfg Config) []call.Action {
 		{Name: "batches", Route: "GET /batches/{tag...}", Scope: keys.Read, Flags: call.Expensive | call.Slow | call.TextInPath,
 			Query: "since", Local: h.withStores(h.showBatch)},
 		{Name: "batch-change", Route: "PATCH /batches/{tag...}", Scope: keys.Send,
-			Flags: call.Expensive | call.Slow | call.TextInPath | call.HasBody | call.Audited, Local: h.withStores(h.changeBatch)},
+			Flags: call.Expensive | call.Slow | call.TextInPath | call.HasBody | call.Audited | call.Repeatable,
+			Local: h.withStores(h.changeBatch)},
 	}
 }
 

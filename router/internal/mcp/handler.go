@@ -53,7 +53,8 @@ const (
 func Route(cfg Config) call.Action {
 	h := sync.OnceValue(func() *handler { return newHandler(cfg) })
 	return call.Action{
-		Name: "mcp", Route: "POST /mcp", Scope: keys.Read, Account: call.NoAccount, Flags: call.AnyKey | call.HasBody | call.Nests,
+		Name: "mcp", Route: "POST /mcp", Scope: keys.Read, Account: call.NoAccount,
+		Flags: call.AnyKey | call.HasBody | call.Nests | call.NoRetry,
 		Local: func(ctx context.Context, req *call.Request) call.Response { return h().serve(ctx, req) },
 	}
 }
