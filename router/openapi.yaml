@@ -7420,7 +7420,9 @@ components:
       required: [nodes, ring]
       properties:
         nodes: {type: array, items: {$ref: "#/components/schemas/ClusterNode"}}
-        ring: {type: object}
+        ring: {$ref: "#/components/schemas/ClusterRing"}
+        troubles: {type: array, description: "The problems that the responding node knows of, as sentences.", items: {type: string}}
+        self: {$ref: "#/components/schemas/RespondingNode"}
         redundancy: {$ref: "#/components/schemas/Redundancy"}
     Redundancy:
       type: object
@@ -7437,6 +7439,19 @@ components:
         expected:
           type: boolean
           description: Whether the cluster is set up to be redundant. `false` for a single node, and for a database without standbys.
+    ClusterRing:
+      type: object
+      properties:
+        members: {type: [array, "null"], description: The names of the nodes on which accounts are placed., items: {type: string}}
+        etcd_revision: {type: integer, format: int64, description: The latest revision of etcd that the responding node has seen.}
+    RespondingNode:
+      type: object
+      required: [name, ready, reason, whatsapp]
+      properties:
+        name: {type: string, description: The node's name.}
+        ready: {type: boolean, description: Whether the node can serve requests.}
+        reason: {type: [string, "null"], description: "Why the node isn't ready, or `null` if it is."}
+        whatsapp: {type: [string, "null"], description: "Why WhatsApp is unreachable, or `null` if it is reachable."}
     ClusterNode:
       type: object
       required: [name, state, address, sessions, owned, vouched_by]
@@ -7444,6 +7459,9 @@ components:
         name: {type: string}
         state: {type: string, enum: [ready, full, resting, cutoff, draining, drained]}
         address: {type: string}
+        peer_address: {type: string, description: The address to which other nodes forward requests.}
+        incarnation: {type: string, description: Identifies the node's process. It changes at each start.}
+        alive: {type: boolean, description: "Whether the node is alive, according to the responding node's gossip."}
         sessions: {type: integer, minimum: 0}
         owned: {type: integer, description: The number of accounts that the node owns., minimum: 0}
         vouched_by: {type: string}
@@ -8505,6 +8523,7 @@ components:
         request:
           type: [object, "null"]
           description: The WebAuthn `PublicKeyCredentialRequestOptions` to sign, in the `challenge` stage.
+          additionalProperties: true
         code: {type: [string, "null"], description: "The code to compare with the one on the phone, in the `confirm` stage."}
         expires_at: {type: [string, "null"], format: date-time}
     PauseWebhookRequest:
@@ -12011,7 +12030,17 @@ components:
         status: {type: string, const: APPROVED}
         category: {type: string}
         parameter_format: {type: string}
-        components: {type: array, items: {type: object}}
+        components: {type: array, items: {$ref: "#/components/schemas/CloudTemplateComponent"}}
+    CloudTemplateComponent:
+      type: object
+      properties:
+        type: {type: string}
+        text: {type: string}
+        example: {$ref: "#/components/schemas/CloudTemplateExample"}
+    CloudTemplateExample:
+      type: object
+      properties:
+        body_text: {type: array, items: {type: array, items: {type: string}}}
     CloudPhoneNumber:
       type: object
       required: [id, display_phone_number, verified_name, name, status, quality_rating]
@@ -12024,7 +12053,7 @@ components:
         quality_rating: {type: string, const: UNKNOWN}
         code_verification_status: {type: string, enum: [VERIFIED]}
         platform_type: {type: string, enum: [CLOUD_API]}
-        throughput: {type: object}
+        throughput: {$ref: "#/components/schemas/CloudThroughput"}
         timezone_id: {type: string}
         webhook_configuration: {$ref: "#/components/schemas/CloudPhoneNumberWebhookConfiguration"}
     CloudPhoneNumberList:
@@ -12115,7 +12144,18 @@ components:
       required: [data]
       properties:
         data: {type: array, items: {$ref: "#/components/schemas/CloudMessageTemplate"}}
-        summary: {type: object}
+        summary: {$ref: "#/components/schemas/CloudTemplateSummary"}
+    CloudTemplateSummary:
+      type: object
+      properties:
+        total_count: {type: integer}
+        message_template_count: {type: integer}
+        message_template_limit: {type: integer}
+        are_translations_complete: {type: boolean}
+    CloudThroughput:
+      type: object
+      properties:
+        level: {type: string}
     CloudText:
       allOf:
         - {$ref: "#/components/schemas/CloudEnvelope"}
