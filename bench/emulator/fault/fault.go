@@ -81,6 +81,8 @@ type Fault struct {
 	Tag string `json:"tag,omitempty"`
 	// XMLNS is the namespace that iq matches, such as "w:g2".
 	XMLNS string `json:"xmlns,omitempty"`
+	// Nested makes iq put its error inside a successful response. It applies to queries for keys and for devices.
+	Nested bool `json:"nested,omitempty"`
 	// At is when stream_error fires: now (the default), login or active.
 	At string `json:"at,omitempty"`
 	// Close determines whether the server closes the socket after a stream_error. It defaults to true.

@@ -31,5 +31,20 @@ func (s *Server) iqFault(d *device, n *node) (iqErr *iqError, dropped bool) {
 		return nil, true
 	}
 	code := int(a.Code)
-	return &iqError{code: code, text: cmp.Or(iqTexts[code], "unknown"), backoff: a.Backoff}, false
+	return &iqError{code: code, text: cmp.Or(iqTexts[code], "unknown"), backoff: a.Backoff, nested: a.Nested}, false
+}
+
+// nestedError returns the content of a successful response that reports an error for each requested key, or for all device lists.
+func nestedError(n *node, errNode node) []node {
+	if usync, ok := stanza.Child(n, "usync"); ok {
+		result := node{Tag: "result", Content: []node{{Tag: "devices", Content: []node{errNode}}}}
+		return []node{{Tag: "usync", Attrs: usync.Attrs, Content: []node{result, {Tag: "list"}}}}
+	}
+
+	var users []node
+	key := n.GetChildByTag("key")
+	for _, user := range key.GetChildren() {
+		users = append(users, node{Tag: "user", Attrs: attrs{"jid": stanza.JID(&user, "jid")}, Content: []node{errNode}})
+	}
+	return []node{{Tag: "list", Content: users}}
 }

@@ -37,7 +37,7 @@ type Hooks struct {
 // NewClient returns a client for a device, and the CloseReason of its connections. The client never connects by itself, and doesn't
 // become the current one before SetClient.
 func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client, CloseReason) {
-	var log waLog.Logger = clientLog{c.Log, &c.LogLimiter, "client", c.Node}
+	var log waLog.Logger = keyQueryLog{clientLog{c.Log, &c.LogLimiter, "client", c.Node}, c}
 	if device.ID == nil {
 		log = newRefreshLog(log, device, c.Post)
 	}
@@ -47,6 +47,7 @@ func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client
 	client = whatsmeow.NewClient(device, stanzaLog{log, func(n *waBinary.Node) {
 		closing.Record(n)
 		c.rejectUnknown(client, n)
+		c.inspectQueryResult(n)
 		adaptStanza(n)
 		acks.remember(n)
 		hooks.Stanza(n)

@@ -60,6 +60,8 @@ type Conn struct {
 	cancel   context.CancelCauseFunc
 	drained  chan struct{} // closed once the session is stopping and admitted is 0
 
+	queryWatch atomic.Pointer[queryWatch] // of the message in flight, or nil
+
 	mu            sync.Mutex // guards the fields below; no other lock is acquired while it is held
 	current       Current
 	proxy         string          // the proxy setting when the connection began

@@ -66,6 +66,8 @@ func (c *Conn) SendError(err error) error {
 		return fmt.Errorf("%w: %w", context.Cause(c.ctx), err)
 	case errors.Is(err, whatsmeow.ErrMessageTimedOut), errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("%w: %w", ownership.ErrUnknownOutcome, err)
+	case QueryErrorCode(err) == CodeRateOverLimit:
+		return c.QueryError(err) // with WhatsApp's backoff
 	}
 	if rejection := c.TranslateError(err); rejection != nil {
 		return rejection

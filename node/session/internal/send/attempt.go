@@ -54,6 +54,7 @@ func (s *Sender) attempt(to types.JID, content *waE2E.Message, send account.Send
 	res.people.BaseURL = s.conn.Node.PublicURL
 	var response whatsmeow.SendResponse
 	var addresses []string
+	watched, endWatch := s.conn.WatchQueries(ctx, to)
 	err := s.conn.SafeCall(func() (err error) {
 		// The client may have changed while the message was queued.
 		if err = s.prepareGroup(ctx, client, to, content.ReactionMessage != nil); err != nil {
@@ -71,7 +72,7 @@ func (s *Sender) attempt(to types.JID, content *waE2E.Message, send account.Send
 			return err
 		}
 
-		sending, finish := s.ratchets.BeginSend(ctx, send, reserve)
+		sending, finish := s.ratchets.BeginSend(watched, send, reserve)
 		defer func() { addresses, res.duplicate = finish() }()
 		sending = conn.SetMessageSecret(sending, client, message, send.MessageID)
 		response, err = client.SendMessage(sending, res.to, message, whatsmeow.SendRequestExtra{
@@ -80,6 +81,10 @@ func (s *Sender) attempt(to types.JID, content *waE2E.Message, send account.Send
 		})
 		return err
 	})
+	if failure := endWatch(); failure != nil && len(addresses) == 0 {
+		err = failure
+	}
+
 	res.stored, res.err = len(addresses) > 0, err
 	unsent := !res.stored && !res.duplicate && ctx.Err() == nil // nothing was transmitted, and neither a timeout nor the store is the cause
 	switch cause := context.Cause(ctx); {

@@ -67,11 +67,12 @@ func (o *outgoing) transmit(ctx context.Context, stored account.Send) (sent tran
 	attempt, fail := context.WithCancelCause(attempt)
 	defer fail(nil)
 	attempt = o.cfg.Fence.OnFailure(attempt, fail)
+	watched, endWatch := o.conn.WatchQueries(attempt, types.StatusBroadcastJID)
 	err = o.conn.SafeCall(func() error {
 		if err := replaceSenderKey(attempt, o.client); err != nil {
 			return err
 		}
-		sending, finish := o.cfg.Ratchets.BeginSend(attempt, stored, false)
+		sending, finish := o.cfg.Ratchets.BeginSend(watched, stored, false)
 		defer func() { sent.addresses, _ = finish() }()
 		sending = conn.WithAudience(conn.SetMessageSecret(sending, o.client, o.content, stored.MessageID), o.to)
 		response, err := o.client.SendMessage(sending, types.StatusBroadcastJID, o.content, whatsmeow.SendRequestExtra{
@@ -80,6 +81,10 @@ func (o *outgoing) transmit(ctx context.Context, stored account.Send) (sent tran
 		sent.at = response.Timestamp
 		return err
 	})
+	if failure := endWatch(); failure != nil && len(sent.addresses) == 0 {
+		err = failure
+	}
+
 	switch cause := context.Cause(attempt); {
 	case err == nil:
 		sent.maybeDelivered = true
