@@ -15,13 +15,14 @@ import (
 	"session-manager/bench/testkit/testbin"
 )
 
-// The commits of the releases 0.1 to 0.5.
+// The commits of the releases 0.1 to 1.0.
 const (
 	release01 = "5496dd9"
 	release02 = "700ff08"
 	release03 = "03a8744c"
 	release04 = "014e419c"
 	release05 = "5a915328"
+	release10 = "ceffbacb"
 )
 
 // currentProgram returns the path of this source tree's session-manager.

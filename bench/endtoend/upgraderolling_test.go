@@ -1,0 +1,162 @@
+package endtoend_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/getkin/kin-openapi/routers"
+
+	"session-manager/bench/testkit"
+	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/testbin"
+	"session-manager/bench/testkit/workload"
+	"session-manager/node/lib/testwait"
+	"session-manager/node/ownership"
+)
+
+// rollingFlags are the flags that only the nodes of this tree get, because release 1.0 doesn't know them.
+var rollingFlags []string
+
+// Three nodes of release 1.0 are upgraded, rolled back and upgraded again, one at a time and under traffic.
+func TestRollingUpgradeFromRelease10AndBack(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	f := startForRolling(t)
+	var checks []func(*cluster.Node)
+	for _, prepare := range rollingFeatures {
+		checks = append(checks, prepare(f))
+	}
+	finishTraffic := f.startTraffic()
+
+	for _, upgrade := range []bool{true, false, true} {
+		for _, restarted := range f.Nodes() {
+			f.roll(restarted, upgrade)
+
+			for _, n := range f.Nodes() {
+				for _, check := range checks {
+					check(n)
+				}
+			}
+		}
+	}
+
+	finishTraffic()
+	f.wantNoViolations(0)
+}
+
+// rollingFixture is a cluster whose nodes run either release 1.0 or this tree. The features use the first account, and the traffic uses
+// the others.
+type rollingFixture struct {
+	*fixture
+	isUpgraded map[*cluster.Node]bool
+	oldAPI     routers.Router // the OpenAPI document of release 1.0
+}
+
+func startForRolling(t *testing.T) *rollingFixture {
+	o := cluster.Options{Nodes: 3, Store: cluster.Postgres, FewPrekeys: true, NodeArgs: []string{cluster.AllowPrivate}}
+	f := startClusterWith(t, 7, o, buildRelease(t, release10))
+	return &rollingFixture{fixture: f, isUpgraded: make(map[*cluster.Node]bool), oldAPI: f.loadAPIOf(release10)}
+}
+
+// roll restarts a node with this tree or with release 1.0. It then moves the first account and a third of the others there, so that
+// every restart hands accounts over in both directions.
+func (f *rollingFixture) roll(n *cluster.Node, upgrade bool) {
+	f.t.Logf("restarting %s, upgraded: %t", n.Name(), upgrade)
+	if upgrade {
+		n.SetExtraArgs(rollingFlags...)
+		f.switchProgram(n, currentProgram(f.t))
+	} else {
+		n.SetExtraArgs()
+		f.switchProgram(n, buildRelease(f.t, release10))
+	}
+	f.isUpgraded[n] = upgrade
+	f.must(waitForRing(waitCtx(f.t), f.Cluster))
+
+	for i, c := range f.accounts {
+		if i == 0 || f.Nodes()[i%len(f.Nodes())] == n {
+			f.request(n, "PUT", "/owners/"+c.String()+"/target", object{"node": n.Name()}, 200)
+			testwait.Eventually(f.t, "account "+c.String()+" to move", func() bool { return f.owner(c) == n })
+		}
+		_, err := f.Client().WaitReady(waitCtx(f.t), c)
+		f.must(err)
+	}
+}
+
+// startTraffic starts direct sends, outbox items, and incoming messages for a webhook. finish stops them, and checks that each message has
+// arrived once.
+func (f *rollingFixture) startTraffic() (finish func()) {
+	const interval = 100 * time.Millisecond
+	hook := f.withWebhook()
+	customer := f.addPhone("Eva")
+	text := func(_ ownership.Cliente, n int) workload.Message {
+		return workload.Message{Phone: customer, Text: fmt.Sprint("text ", n)}
+	}
+
+	load := workload.New(workload.Config{
+		Accounts: f.accounts[1:], Client: func() *cluster.Client { return f.Client() }, Phones: f.Emulator,
+		Outgoing: text, OutgoingEvery: interval,
+		Incoming: text, IncomingEvery: interval,
+	})
+	load.Start(f.t.Context())
+	f.t.Cleanup(load.Stop)
+	stopEnqueuing := f.startEnqueuing(customer, interval)
+
+	return func() {
+		load.Stop()
+		items := stopEnqueuing()
+		f.must(errors.Join(load.Errors()...))
+		f.t.Logf("%d direct sends, %d outbox items, %d incoming messages", len(load.Outgoing()), len(items), len(load.Incoming()))
+
+		outgoing := append(load.Outgoing(), items...)
+		for _, m := range outgoing {
+			f.must(m.Err)
+		}
+		findings, err := workload.CheckPhones(testCtx(f.t), f.Emulator, []string{customer}, outgoing, testwait.Timeout)
+		f.must(errors.Join(err, findings.Err()))
+
+		for _, m := range load.Incoming() {
+			hook.written[m.Account] = append(hook.written[m.Account], m.ID)
+		}
+		hook.waitDelivered()
+		if repeated := hook.Findings().Repeated; repeated > 0 {
+			f.t.Errorf("the webhook got %d events twice", repeated)
+		}
+	}
+}
+
+// startEnqueuing adds an outbox item at each interval, and retries it under its key. stop returns the items.
+func (f *rollingFixture) startEnqueuing(to string, interval time.Duration) (stop func() []workload.Message) {
+	accounts := f.accounts[1:]
+	for _, c := range accounts {
+		f.must(f.Client().PatchSettings(waitCtx(f.t), c, object{"outbox_pace_ms": 0}))
+	}
+
+	var items []workload.Message
+	enqueue := func(n int) {
+		ctx, cancel := context.WithTimeout(f.t.Context(), testwait.Timeout)
+		defer cancel()
+
+		m := workload.Message{Account: accounts[n%len(accounts)], Phone: to, Text: fmt.Sprint("item-", n)}
+		m.Err = testkit.Await(ctx, m.Text+" to be accepted", func(ctx context.Context) (bool, string, error) {
+			item, err := f.Client().Enqueue(ctx, m.Account, cluster.OutboxMessage{To: to, Text: m.Text, Key: m.Text})
+			m.ID = item.ID
+			return err == nil, fmt.Sprint(err), nil
+		})
+		items = append(items, m)
+	}
+
+	pacing, cancel := context.WithCancel(f.t.Context())
+	var running sync.WaitGroup
+	running.Go(func() { workload.Pace(pacing, interval, enqueue) })
+	f.t.Cleanup(running.Wait)
+
+	return func() []workload.Message {
+		cancel()
+		running.Wait()
+		return items
+	}
+}

@@ -1,0 +1,50 @@
+package endtoend_test
+
+import (
+	"crypto/rand"
+	"fmt"
+
+	"session-manager/bench/testkit/cluster"
+)
+
+// rollingFeatures lists what must hold throughout a rolling upgrade. Each feature after 1.0 adds a row, which shows that the feature is
+// either refused beside release 1.0 or harmless there.
+//
+// A row is called once, while all nodes run 1.0. After each restart, its check is called with each node; isUpgraded tells them apart.
+var rollingFeatures = []func(*rollingFixture) (check func(*cluster.Node)){
+	(*rollingFixture).ordinaryRequestsWork,  // harmless
+	(*rollingFixture).settingsSurvive,       // harmless
+	(*rollingFixture).webhookOptionsSurvive, // harmless
+}
+
+func (f *rollingFixture) settingsSurvive() func(*cluster.Node) {
+	const path = "/session/settings"
+	want := f.request(f.Nodes()[0], "PATCH", path, object{
+		"device_name": "Shop", "new_chats_per_day": 500, "opt_out_keywords": []string{"stop"}, "opt_out_reply": "OK",
+	}, 200)
+
+	return func(n *cluster.Node) { f.changeOneField(n, path, want, "label", rand.Text()) }
+}
+
+func (f *rollingFixture) webhookOptionsSurvive() func(*cluster.Node) {
+	want := object{
+		"url": f.serveFile(nil), "events": []any{"poll.vote"}, "ignore": []any{"@g.us"}, "signature": "github",
+		"timeout_seconds": 7.0, "max_attempts": 4.0, "unless_bot_paused": true, "history": false,
+	}
+	path := fmt.Sprint("/webhooks/", f.request(f.Nodes()[0], "POST", "/webhooks", want, 201)["id"])
+
+	return func(n *cluster.Node) { f.changeOneField(n, path, want, "metadata", object{"change": rand.Text()}) }
+}
+
+// changeOneField changes a field in want and, through one node, in a resource. Every node must then show all fields of want.
+func (f *rollingFixture) changeOneField(n *cluster.Node, path string, want object, field string, value any) {
+	f.t.Helper()
+	want[field] = value
+	f.request(n, "PATCH", path, object{field: value}, 200)
+
+	for _, reader := range f.Nodes() {
+		if got := f.request(reader, "GET", path, nil, 200); !includes(got, want) {
+			f.t.Fatalf("after a change at %s, GET %s at %s is\n%v\nwant\n%v", n.Name(), path, reader.Name(), got, want)
+		}
+	}
+}
