@@ -6754,7 +6754,7 @@ components:
         at: {type: string, format: date-time}
         key: {type: string, description: The name of the API key that made the request.}
         from: {type: string, description: The caller's IP address.}
-        method: {type: string, description: "The request's method, or `COMMAND` for a restore, whose `path` is `accept-backup` or `resume`."}
+        method: {type: string, description: "The request's method, or `COMMAND` if `path` is `accept-backup`, `resume` or `end-rollback`."}
         path: {type: string}
         cliente_id: {type: integer, description: The account's ID.}
         status: {type: integer, description: The response's HTTP status.}
@@ -6762,7 +6762,10 @@ components:
         node: {type: string}
         chat: {type: string, description: "The last four digits of the request's `chat` or `to`, as in `*0001`."}
         tag: {type: string, description: "The batch's tag, with long numbers shortened to their last four digits."}
-        changed: {type: array, items: {type: string}, description: "The names of the settings that changed, or `expires_at` for a batch."}
+        changed:
+          type: array
+          description: The names of the settings that changed, `expires_at` for a batch, or the feature that caused `end-rollback`.
+          items: {type: string}
         paused: {type: boolean, description: Whether the request paused or resumed a batch.}
     AuditEntryList:
       type: object
@@ -7424,6 +7427,15 @@ components:
         troubles: {type: array, description: "The problems that the responding node knows of, as sentences.", items: {type: string}}
         self: {$ref: "#/components/schemas/RespondingNode"}
         redundancy: {$ref: "#/components/schemas/Redundancy"}
+        rollback: {$ref: "#/components/schemas/Rollback"}
+    Rollback:
+      type: object
+      description: Whether the previous release can still run on the database, as of up to 15 seconds ago. Absent while the node starts.
+      required: [possible, release, kept]
+      properties:
+        possible: {type: boolean, description: "`false` once a feature that the previous release would misread has been used."}
+        release: {type: string, description: "The previous release, such as `1.0`."}
+        kept: {type: boolean, description: "Whether such features are rejected, because a node has `--keep-rollback`."}
     Redundancy:
       type: object
       description: The result of the responding node's latest check, which it repeats about every 10 seconds.
@@ -7465,6 +7477,8 @@ components:
         sessions: {type: integer, minimum: 0}
         owned: {type: integer, description: The number of accounts that the node owns., minimum: 0}
         vouched_by: {type: string}
+        version: {type: string, description: The version of the node's program.}
+        keep_rollback: {type: boolean, description: Whether the node has `--keep-rollback`.}
     CommandAccepted:
       type: object
       required: [ok]

@@ -19,7 +19,7 @@ import (
 )
 
 // rollingFlags are the flags that only the nodes of this tree get, because release 1.0 doesn't know them.
-var rollingFlags []string
+var rollingFlags = []string{"--keep-rollback"}
 
 // Three nodes of release 1.0 are upgraded, rolled back and upgraded again, one at a time and under traffic.
 func TestRollingUpgradeFromRelease10AndBack(t *testing.T) {

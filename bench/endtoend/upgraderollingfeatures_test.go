@@ -3,6 +3,7 @@ package endtoend_test
 import (
 	"crypto/rand"
 	"fmt"
+	"slices"
 
 	"session-manager/bench/testkit/cluster"
 )
@@ -15,6 +16,30 @@ var rollingFeatures = []func(*rollingFixture) (check func(*cluster.Node)){
 	(*rollingFixture).ordinaryRequestsWork,  // harmless
 	(*rollingFixture).settingsSurvive,       // harmless
 	(*rollingFixture).webhookOptionsSurvive, // harmless
+	(*rollingFixture).versionsAreShown,      // harmless
+}
+
+func (f *rollingFixture) versionsAreShown() func(*cluster.Node) {
+	return func(n *cluster.Node) {
+		if !f.isUpgraded[n] {
+			return
+		}
+
+		got := f.request(n, "GET", "/cluster", nil, 200)
+		if want := (object{"rollback": object{"possible": true, "release": "1.0", "kept": true}}); !includes(got, want) {
+			f.t.Fatalf("GET /cluster at %s is %v, want %v", n.Name(), got, want)
+		}
+
+		for _, other := range f.Nodes() {
+			want := object{"name": other.Name(), "version": "1.0", "keep_rollback": f.isUpgraded[other]}
+			if f.isUpgraded[other] {
+				want["version"] = f.request(other, "GET", "/health", nil, 200)["version"]
+			}
+			if !slices.ContainsFunc(got["nodes"].([]any), func(listed any) bool { return includes(listed, want) }) {
+				f.t.Fatalf("%s lists the nodes %v, want one with %v", n.Name(), got["nodes"], want)
+			}
+		}
+	}
 }
 
 func (f *rollingFixture) settingsSurvive() func(*cluster.Node) {

@@ -81,12 +81,11 @@ func (t Table) PruneSQL() string {
 	}
 
 	expired := t.Expiry.Column + " < $1::bigint"
-	if t.Expiry.Where == "" {
-		return t.batchDelete(expired, t.Expiry.Column, "$2")
+	if t.Expiry.Where != "" {
+		expired += " AND (" + t.Expiry.Where + ")"
 	}
 
-	// The condition is checked twice, because a write may change the row in between.
-	expired += " AND (" + t.Expiry.Where + ")"
+	// The condition is checked twice, because a write may renew the row in between.
 	return t.batchDelete(expired, t.Expiry.Column, "$2") + " AND " + expired
 }
 

@@ -9,13 +9,16 @@ import {useLoad, useNow} from "../lib/hooks.js";
  * @property {boolean} alive
  * @property {number} owned
  * @property {string} vouched_by
+ * @property {string} [version]
+ * @property {boolean} [keep_rollback]
  */
 
 /**
- * @typedef {object} Cluster The response of GET /cluster, which has more fields than the OpenAPI document promises.
+ * @typedef {object} Cluster The response of GET /cluster.
  * @property {ClusterNode[]} nodes
  * @property {string[]} troubles
  * @property {import("#api").Redundancy} [redundancy]
+ * @property {import("#api").Rollback} [rollback]
  * @property {{name: string, ready: boolean, reason: string | null, whatsapp: string | null}} self
  */
 
