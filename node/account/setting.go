@@ -23,15 +23,16 @@ type Setting struct {
 	AffectsOutbox bool // a change may let waiting items be sent
 }
 
-// Setting.Field converts to these types for values that aren't stored as callers see them.
-type (
-	// ProxySetting is a URL whose password is masked in responses.
-	ProxySetting string
-	// PhoneSetting is a phone number that is stored as digits.
-	PhoneSetting string
-	// InvertedSetting is true by default, and is therefore stored as its inverse.
-	InvertedSetting bool
-)
+// Setting.Field converts to the next three types for values that aren't stored as callers see them.
+
+// ProxySetting is a URL whose password is masked in responses.
+type ProxySetting string
+
+// PhoneSetting is a phone number that is stored as digits.
+type PhoneSetting string
+
+// InvertedSetting is true by default, and is therefore stored as its inverse.
+type InvertedSetting bool
 
 // check validates the value that field points to.
 func (s Setting) check(field any) error {
