@@ -21,6 +21,7 @@
 //   - codes lists the API's error codes.
 //   - sendrules declares which rules, such as opt-outs and the pace, apply to each kind of request.
 //   - payload converts WhatsApp's messages to the JSON of events.
+//   - message reads stored messages, and applies their edits, deletions and reactions.
 //   - cloudapi converts events to the format of Meta's Cloud API.
 //
 // Two features build on the event log and the outbox:

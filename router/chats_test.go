@@ -111,16 +111,16 @@ func (*fakeEvents) KnownPairs(context.Context, ownership.Cliente, []string) (add
 	return address.Pairs{knownLID: knownPhone, knownPhone: knownLID}, nil
 }
 
-func (f *fakeEvents) People(_ context.Context, _ ownership.Cliente, phones, lids []string) (list []account.Person, err error) {
+func (f *fakeEvents) People(_ context.Context, _ ownership.Cliente, phones, lids []string) (list []account.NamedPerson, err error) {
 	for _, phone := range phones {
-		list = append(list, account.Person{Phone: phone})
+		list = append(list, account.NamedPerson{Person: address.Person{Phone: phone}})
 	}
 	for _, lid := range lids {
-		list = append(list, account.Person{LID: lid})
+		list = append(list, account.NamedPerson{Person: address.Person{LID: lid}})
 	}
 	for i, p := range list {
 		if p.LID == knownLID || p.Phone+"@s.whatsapp.net" == knownPhone {
-			list[i] = account.Person{Phone: strings.TrimSuffix(knownPhone, "@s.whatsapp.net"), LID: knownLID}
+			list[i] = account.NamedPerson{Person: address.Person{Phone: strings.TrimSuffix(knownPhone, "@s.whatsapp.net"), LID: knownLID}}
 		}
 	}
 	return list, nil

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 )
 
 // fetchFrom makes a request such as `PATCH /labels/1 {"color":1}`.
@@ -92,7 +93,7 @@ func TestLabelsAndTheirChatsArePaginated(t *testing.T) {
 			if c.ID != "9" {
 				return account.ErrLabelUnknown
 			}
-			c.Chats = []account.ChatID{{JID: "10@g.us"}, {JID: "77@lid", PersonID: account.PersonID{LID: "77@lid"}}}
+			c.Chats = []account.ChatID{{JID: "10@g.us"}, {JID: "77@lid", Person: address.Person{LID: "77@lid"}}}
 		}
 		return nil
 	})[0]

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
@@ -54,8 +55,8 @@ func TestCreateGroupReportsEachMember(t *testing.T) {
 			t.Errorf("%+v", c)
 		}
 		c.Group, c.Replayed = account.Group{ID: "12@g.us"}, true
-		c.Results = []account.MemberResult{{PersonID: account.PersonID{Phone: "5492", LID: "92@lid"}},
-			{PersonID: account.PersonID{LID: "93@lid"}, Code: 403, Reason: "PRIVACY",
+		c.Results = []account.MemberResult{{Person: address.Person{Phone: "5492", LID: "92@lid"}},
+			{Person: address.Person{LID: "93@lid"}, Code: 403, Reason: "PRIVACY",
 				Invite: &account.Invite{Code: "secret", MessageID: "3EB0", Expires: at}}}
 		return nil
 	})

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 )
 
 // funcSession is a session whose commands the test handles.
@@ -34,7 +35,7 @@ func startPair(t *testing.T, do func(account.Command) error) []*testNode {
 // Any node lists groups, and forwards all query parameters.
 func TestListGroups(t *testing.T) {
 	t.Parallel()
-	ana := account.PersonID{Phone: "5492", LID: "92@lid"}
+	ana := address.Person{Phone: "5492", LID: "92@lid"}
 	at := time.Date(2026, 12, 1, 10, 0, 0, 0, time.UTC)
 	nodes := startPair(t, func(command account.Command) error {
 		c := command.(*account.ListGroups)
@@ -46,8 +47,8 @@ func TestListGroups(t *testing.T) {
 		}
 		c.Next, c.Complete, c.AsOf = "12-3@g.us", true, at
 		c.Groups = []account.Group{{ID: "12-3@g.us", Subject: "Orders", Owner: ana, Role: account.RoleAdmin, Size: 2, Locked: true, CreatedAt: at,
-			Members: []account.Member{{PersonID: ana, Role: account.RoleCreator},
-				{PersonID: account.PersonID{LID: "93@lid"}, Role: account.RoleMember}}}}
+			Members: []account.Member{{Person: ana, Role: account.RoleCreator},
+				{Person: address.Person{LID: "93@lid"}, Role: account.RoleMember}}}}
 		return nil
 	})
 	const first = `{"groups":[{"id":"12-3@g.us","subject":"Orders","description":null,` +
@@ -80,8 +81,8 @@ func TestLargeGroupResponses(t *testing.T) {
 	t.Parallel()
 	long := account.Group{ID: "12@g.us", Members: make([]account.Member, 20_000)}
 	for i := range long.Members {
-		who := account.PersonID{Phone: fmt.Sprint(549110000000000 + i), LID: fmt.Sprint(100000000000000+i, "@lid")}
-		long.Members[i] = account.Member{PersonID: who, Role: account.RoleMember}
+		who := address.Person{Phone: fmt.Sprint(549110000000000 + i), LID: fmt.Sprint(100000000000000+i, "@lid")}
+		long.Members[i] = account.Member{Person: who, Role: account.RoleMember}
 	}
 	nodes := startPair(t, func(command account.Command) error {
 		switch c := command.(type) {
@@ -151,7 +152,7 @@ func TestReadGroup(t *testing.T) {
 		case *account.ReadLink:
 			c.Code = "CODE-" + c.ID
 		case *account.ListRequests:
-			c.Requests = []account.JoinRequest{{PersonID: account.PersonID{LID: "93@lid"}}}
+			c.Requests = []account.JoinRequest{{Person: address.Person{LID: "93@lid"}}}
 		}
 		return failure
 	})

@@ -13,10 +13,10 @@ import (
 )
 
 // pairs are the LIDs and phone numbers that account 51 knows.
-var pairs = []account.PersonID{{LID: "1001@lid", Phone: "5491155550001"}, {LID: "1002@lid", Phone: "5491155550002"}}
+var pairs = []address.Person{{LID: "1001@lid", Phone: "5491155550001"}, {LID: "1002@lid", Phone: "5491155550002"}}
 
-func (*fakeStore) Pair(_ context.Context, c ownership.Cliente, names address.Chat) (p account.PersonID, ok bool, err error) {
-	i := slices.IndexFunc(pairs, func(p account.PersonID) bool {
+func (*fakeStore) Pair(_ context.Context, c ownership.Cliente, names address.Chat) (p address.Person, ok bool, err error) {
+	i := slices.IndexFunc(pairs, func(p address.Person) bool {
 		return c == 51 && (slices.Contains(names, p.LID) || slices.Contains(names, p.Phone+"@s.whatsapp.net"))
 	})
 	if i < 0 {
@@ -25,7 +25,7 @@ func (*fakeStore) Pair(_ context.Context, c ownership.Cliente, names address.Cha
 	return pairs[i], true, nil
 }
 
-func (*fakeStore) Pairs(_ context.Context, _ ownership.Cliente, from string, limit int) ([]account.PersonID, string, error) {
+func (*fakeStore) Pairs(_ context.Context, _ ownership.Cliente, from string, limit int) ([]address.Person, string, error) {
 	after, _ := strconv.Atoi(strings.TrimPrefix(from, "l"))
 	if after+limit < len(pairs) {
 		return pairs[after : after+limit], "l" + strconv.Itoa(after+limit), nil

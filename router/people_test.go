@@ -10,14 +10,15 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
 // people are the contacts of every account.
 var people = []account.KnownContact{
-	{PersonID: account.PersonID{Phone: "5491100000001", LID: "1@lid"}, Name: "José Núñez", PushName: "Pepe"},
-	{PersonID: account.PersonID{Phone: "5511900000002"}, BusinessName: "ÓPTICA SUR"},
-	{PersonID: account.PersonID{LID: "9@lid"}, PushName: "Анна"},
+	{Person: address.Person{Phone: "5491100000001", LID: "1@lid"}, Name: "José Núñez", PushName: "Pepe"},
+	{Person: address.Person{Phone: "5511900000002"}, BusinessName: "ÓPTICA SUR"},
+	{Person: address.Person{LID: "9@lid"}, PushName: "Анна"},
 }
 
 func (b *fakeStore) Contacts(
@@ -83,7 +84,7 @@ type peopleSession struct {
 
 func (s *peopleSession) Do(_ context.Context, command account.Command) error {
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	ana := account.PersonID{Phone: "5491100000001", LID: "1@lid"}
+	ana := address.Person{Phone: "5491100000001", LID: "1@lid"}
 	switch c := command.(type) {
 	case *account.ReadPicture:
 		c.Picture = account.PictureLink{URL: "https://pps.whatsapp.net/1", ID: "7", Expires: at}
@@ -100,7 +101,7 @@ func (s *peopleSession) Do(_ context.Context, command account.Command) error {
 	case *account.Block:
 		return s.handle(fmt.Sprint("block ", c.Who, " ", !c.Unblock))
 	case *account.ListBlocked:
-		c.People = []account.PersonID{ana, {LID: "2@lid"}}
+		c.People = []address.Person{ana, {LID: "2@lid"}}
 		return s.handle("blocked")
 	}
 	return fmt.Errorf("no command %T", command)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 )
 
 func TestInvalidProfileRequestsChangeNothing(t *testing.T) {
@@ -42,7 +43,7 @@ func TestInvalidProfileRequestsChangeNothing(t *testing.T) {
 
 func TestProfileResponses(t *testing.T) {
 	t.Parallel()
-	person := account.PersonID{Phone: "5492", LID: "92@lid"}
+	person := address.Person{Phone: "5492", LID: "92@lid"}
 	nodes := startPair(t, func(command account.Command) error {
 		switch c := command.(type) {
 		case *account.ChangeProfile:
@@ -50,7 +51,7 @@ func TestProfileResponses(t *testing.T) {
 				t.Errorf("got the change %+v, want an empty about text and no timer", c.Change)
 				break
 			}
-			c.Profile = account.Profile{PersonID: person, Name: *c.Change.Name, About: *c.Change.About, DefaultTimer: new(0)}
+			c.Profile = account.Profile{Person: person, Name: *c.Change.Name, About: *c.Change.About, DefaultTimer: new(0)}
 		case *account.ChangePrivacy:
 			c.Privacy = c.Change
 		case *account.ReadBusinessProfile:

@@ -28,6 +28,7 @@ var layers = [][]string{
 	{"node/media/convert"},
 	{"node/account", "node/importexport"},
 	{"node/payload"},
+	{"node/message"},
 	{"node/cloudapi", "node/chatwoot"},
 
 	// The store.

@@ -3,6 +3,7 @@ package account
 import (
 	"time"
 
+	"session-manager/node/address"
 	"session-manager/node/codes"
 )
 
@@ -29,10 +30,10 @@ var (
 // MutedForever is the end of a mute that doesn't end. It is later than any other.
 var MutedForever = time.Date(9999, time.December, 31, 23, 59, 59, 0, time.UTC)
 
-// ChatID identifies a chat. PersonID is empty for a group.
+// ChatID identifies a chat. Person is empty for a group.
 type ChatID struct {
 	JID string // the address to send messages to
-	PersonID
+	address.Person
 }
 
 // ChatSettings describe how a chat appears in the phone's list of chats.
@@ -118,6 +119,6 @@ type (
 	// SaveContact adds a person to the account's address book, or renames them.
 	SaveContact struct {
 		Who, Name string
-		Person    PersonID
+		Person    address.Person
 	}
 )

@@ -1,5 +1,9 @@
 package account
 
+import (
+	"session-manager/node/address"
+)
+
 // Contact is the result of looking up a phone number. Fields are empty if they don't exist or are unknown.
 type Contact struct {
 	Input    string // the number as the caller gave it
@@ -12,11 +16,10 @@ type Contact struct {
 	Err      error // ErrInvalidRecipient, or the reason why this number wasn't looked up
 }
 
-// Person is what an account knows about a person. Unknown fields are empty.
-type Person struct {
-	Phone string // digits
-	LID   string // a JID
-	Name  string // the name in the account's address book, or else the person's own profile name
+// NamedPerson is what an account knows about a person. Unknown fields are empty.
+type NamedPerson struct {
+	address.Person
+	Name string // the name in the account's address book, or else the person's own profile name
 
 	PushName, BusinessName string // as in KnownContact
 }

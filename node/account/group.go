@@ -1,14 +1,18 @@
 package account
 
-import "time"
+import (
+	"time"
+
+	"session-manager/node/address"
+)
 
 // Group is a group as the account sees it. Fields that WhatsApp omits are zero.
 type Group struct {
 	ID            string // JID
 	Subject       string
 	Description   string
-	Owner         PersonID // the group's creator
-	Role          Role     // the account's role; empty if it isn't a member
+	Owner         address.Person // the group's creator
+	Role          Role           // the account's role; empty if it isn't a member
 	Size          int
 	Announce      bool   // only admins can write
 	Locked        bool   // only admins can change the group
@@ -20,12 +24,6 @@ type Group struct {
 	CreatedAt     time.Time
 	Suspended     bool
 	Members       []Member // nil unless requested
-}
-
-// PersonID identifies a person by phone number and LID. Either is empty if the account doesn't know it.
-type PersonID struct {
-	Phone string // digits
-	LID   string // a JID
 }
 
 // Role is a member's role in a group.
@@ -40,13 +38,13 @@ const (
 
 // Member is a member of a group.
 type Member struct {
-	PersonID
+	address.Person
 	Role Role
 }
 
 // MemberResult is the outcome of a membership change for one person.
 type MemberResult struct {
-	PersonID
+	address.Person
 	Code   int    // WhatsApp's error code; 0 on success, or if WhatsApp's response omitted the person
 	Reason string // empty on success
 	Invite *Invite
@@ -183,6 +181,6 @@ type (
 
 // JoinRequest is a request to join a group that awaits an admin's approval.
 type JoinRequest struct {
-	PersonID
+	address.Person
 	At time.Time
 }

@@ -1,6 +1,10 @@
 package account
 
-import "time"
+import (
+	"time"
+
+	"session-manager/node/address"
+)
 
 // Commands about people, who are identified as in SendMessage. Besides the errors that a command lists, each can fail
 // with an error of SendMessage.
@@ -19,7 +23,7 @@ type (
 		Unblock bool
 	}
 	// ListBlocked reads the account's blocklist.
-	ListBlocked struct{ People []PersonID }
+	ListBlocked struct{ People []address.Person }
 	// ForgetPerson deletes the data that is stored about a person: messages, files, names and webhook deliveries.
 	ForgetPerson struct {
 		Who        string
@@ -31,7 +35,7 @@ type (
 
 // KnownContact is a person whom an account knows. Unknown names are empty.
 type KnownContact struct {
-	PersonID
+	address.Person
 	Name         string // in the account's address book
 	PushName     string // the person's own profile name
 	BusinessName string // verified by WhatsApp

@@ -3,12 +3,13 @@ package account
 import (
 	"time"
 
+	"session-manager/node/address"
 	"session-manager/node/codes"
 )
 
 // Profile is the account's own profile.
 type Profile struct {
-	PersonID
+	address.Person
 	Name, About  string
 	Picture      PictureLink // zero if there is none
 	DefaultTimer *int        // the disappearing-messages timer of new chats, in seconds; nil if WhatsApp didn't report it
@@ -92,7 +93,7 @@ type (
 	ReadBusinessProfile struct {
 		Of string
 
-		Person  PersonID
+		Person  address.Person
 		Profile BusinessProfile
 	}
 	// SetChatTimer sets the disappearing-messages timer of a direct chat or a group. Seconds must be 0, or 1, 7 or 90 days. In a direct

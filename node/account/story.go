@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"session-manager/node/address"
 	"session-manager/node/codes"
 )
 
@@ -70,7 +71,7 @@ type PostedStory struct {
 // LeftOut is an entry of Story.To to which a status was not sent.
 type LeftOut struct {
 	To string // as the caller wrote it
-	PersonID
+	address.Person
 	Reason LeftOutReason
 }
 

@@ -4,6 +4,8 @@
 // form, and a LID, which WhatsApp uses in place of a number that may be hidden. Data may be stored under any of them, so code that finds or
 // compares chats uses the type Chat instead of a single JID.
 //
+// Person is the one type for a person's addresses, and Person.Is decides whether two people are the same.
+//
 // Parse returns the Chat that a caller has named, and InEvent that of an event. Chat.With and Chat.Exact add the addresses that only the
 // account knows, from the Pairs that the store looks up.
 package address

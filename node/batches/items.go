@@ -12,12 +12,12 @@ import (
 // Item is an outbox item with what became of it.
 type Item struct {
 	account.OutboxItem
-	Content    account.Content // zero if the item was canceled; a sent item has only CallbackData, while its event is stored
-	Recipient  account.Person  // zero for a group
-	SentAt     time.Time       // zero until WhatsApp has accepted the message
-	Ack        account.Ack     // AckPending also if the item has no MessageID
-	AnsweredAt time.Time       // when the recipient first wrote within account.AnswerWindow, other than with an opt-out keyword
-	OptedOutAt time.Time       // when the recipient opted out within account.AnswerWindow
+	Content    account.Content     // zero if the item was canceled; a sent item has only CallbackData, while its event is stored
+	Recipient  account.NamedPerson // zero for a group
+	SentAt     time.Time           // zero until WhatsApp has accepted the message
+	Ack        account.Ack         // AckPending also if the item has no MessageID
+	AnsweredAt time.Time           // when the recipient first wrote within account.AnswerWindow, other than with an opt-out keyword
+	OptedOutAt time.Time           // when the recipient opted out within account.AnswerWindow
 
 	event *sentEvent // nil if the message's event isn't stored
 	// mayFollowUp means that the item was sent to a person who is known not to have written since, and isn't on the opt-out list.

@@ -39,7 +39,7 @@ func (r *Reader) addRecipients(ctx context.Context, c ownership.Cliente, items [
 	}
 	for i, item := range append(ofPhones, ofLIDs...) {
 		// A number's other national form counts only if it is the only one that WhatsApp is known to have.
-		if item.Recipient == (account.Person{}) || item.Recipient.LID == "" && people[i].LID != "" {
+		if item.Recipient == (account.NamedPerson{}) || item.Recipient.LID == "" && people[i].LID != "" {
 			item.Recipient = people[i]
 		}
 	}

@@ -3,7 +3,6 @@ package batches
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"maps"
 	"slices"
 	"time"
@@ -11,8 +10,8 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/address"
 	"session-manager/node/events/chats"
+	"session-manager/node/message"
 	"session-manager/node/ownership"
-	"session-manager/node/payload"
 )
 
 // sentEvent is the event of an item's message. An album has no event of its own, so that of its first file stands in.
@@ -185,8 +184,8 @@ func (r *Reader) lastIncoming(ctx context.Context, c ownership.Cliente, addresse
 // firstAnswer returns when the first message that isn't an opt-out keyword was written, or the zero time.
 func firstAnswer(payloads [][]byte, optOut account.Keywords) time.Time {
 	for _, text := range payloads {
-		var m payload.Message
-		if json.Unmarshal(text, &m) == nil && !slices.ContainsFunc(m.Answers(), optOut.Match) {
+		m := message.Parse(account.Event{Payload: text})
+		if !slices.ContainsFunc(m.Answers(), optOut.Match) {
 			at, _ := time.Parse(time.RFC3339, m.At)
 			return at
 		}

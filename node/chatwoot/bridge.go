@@ -7,6 +7,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/address"
+	"session-manager/node/message"
 	"session-manager/node/ownership"
 	"session-manager/node/payload"
 )
@@ -75,10 +76,7 @@ func (b *Bridge) Deliver(ctx context.Context, hold *ownership.Hold, w *account.W
 		return c.reportItem(ctx, e)
 	}
 
-	var m payload.Message // a call names its chat and its person in the same way
-	if err := json.Unmarshal(e.Payload, &m); err != nil {
-		return err
-	}
+	m := message.Parse(*e).Message // a call names its chat and its person in the same way
 	if m.OutboxID != "" {
 		part, err := b.Store.MessageByKey(ctx, w, m.OutboxID)
 		switch {

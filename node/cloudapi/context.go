@@ -1,6 +1,10 @@
 package cloudapi
 
-import "cmp"
+import (
+	"cmp"
+
+	"go.mau.fi/util/ptr"
+)
 
 // frequentlyForwarded is the forwarding score from which phones show "forwarded many times".
 const frequentlyForwarded = 5
@@ -37,11 +41,13 @@ func (e *event) context() *context {
 	c := context{Forwarded: e.Forwarded, Frequently: e.Forwarded && e.ForwardingScore >= frequentlyForwarded}
 	switch {
 	case e.ReplyTo != nil && e.ReplyTo.ID != "":
-		c.From, c.ID = e.address(phoneOf(e.ReplyTo.Sender), e.ReplyTo.Sender), MessageID(e.ReplyTo.ID)
+		sender := ptr.Val(e.ReplyTo.Sender)
+		c.From = e.address(phoneOf(sender), sender)
+		c.ID = MessageID(e.ReplyTo.ID)
 	case e.Choice != nil:
-		c.From, c.ID = e.Account, MessageID(cmp.Or(e.Choice.MessageID, e.ID))
+		c.From, c.ID = e.Own, MessageID(cmp.Or(e.Choice.MessageID, e.ID))
 	case e.Product != nil:
-		c.From, c.ID = e.Account, MessageID(e.ID)
+		c.From, c.ID = e.Own, MessageID(e.ID)
 	case !e.Forwarded:
 		return nil
 	}
@@ -52,8 +58,8 @@ func (e *event) context() *context {
 }
 
 // referral returns the ad that brought the sender, or nil.
-func (c *content) referral() *referral {
-	r := c.Referral
+func (e *event) referral() *referral {
+	r := e.Referral
 	if r == nil {
 		return nil
 	}

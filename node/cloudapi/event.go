@@ -10,68 +10,15 @@ import (
 	"session-manager/node/payload"
 )
 
-// event holds the fields of an event's payload that the webhook body needs.
+// event is the payload of a message, a change or a receipt. A receipt names its message and its chat in the same way as the others.
 type event struct {
-	ID      string `json:"id"`
-	Chat    string `json:"chat"`
-	From    string `json:"from"`
-	FromMe  bool   `json:"from_me"`
-	Source  string `json:"source"`
-	Account string `json:"account_phone"` // the account's own number; "" in events stored by older releases
-	Phone   string `json:"phone"`         // Phone, LID and Name describe the other party; "" if unknown
-	LID     string `json:"lid"`
-	Name    string `json:"name"`
-	Group   bool   `json:"is_group"`
-	History bool   `json:"history"`
-	content
-	RefersTo   *reference  `json:"refers_to"`
-	Emoji      *string     `json:"emoji"`
+	payload.Message
 	Ack        account.Ack `json:"ack"`
 	RejectCode int         `json:"whatsapp_code"`
 	Until      string      `json:"until"` // the end of the limit on new chats that caused the rejection
-	Data       string      `json:"callback_data"`
 
 	userIDInFrom bool // the webhook wants the user ID wherever a phone number is hidden
 }
-
-// content is the message content of an event.
-type content struct {
-	Type    string     `json:"type"`
-	Text    *string    `json:"text"`
-	Caption string     `json:"caption"`
-	ReplyTo *reference `json:"reply_to"`
-	Media   *struct {
-		Type     string `json:"type"` // "" if it equals the message's type
-		URL      string `json:"url"`
-		Mimetype string `json:"mimetype"`
-		Filename string `json:"filename"`
-		SHA256   string `json:"sha256"`
-		Animated bool   `json:"animated"`
-	} `json:"media"`
-	Location *location `json:"location"`
-	Contacts []struct {
-		Name  string `json:"name"`
-		Phone string `json:"phone"`
-		VCard string `json:"vcard"`
-	} `json:"contacts"`
-	Choice          *account.Choice   `json:"choice"`
-	Buttons         []payload.Button  `json:"buttons"`
-	Form            *payload.Form     `json:"form"`
-	Order           *payload.Order    `json:"order"`
-	Product         *payload.Product  `json:"product"`
-	Referral        *payload.Referral `json:"referral"`
-	ViewOnce        bool              `json:"view_once"`
-	Forwarded       bool              `json:"forwarded"`
-	ForwardingScore uint32            `json:"forwarding_score"`
-}
-
-type reference struct {
-	ID     string `json:"id"`
-	Sender string `json:"sender"` // JID
-}
-
-// sourceAPI is the source of messages that were sent through this API, as opposed to from the account's phone.
-const sourceAPI = "api"
 
 // linkedDeviceIDPrefix starts the IDs of messages sent by linked devices, including this product. Messages sent by the
 // phone have other IDs, and no client waits for their acks.
@@ -89,7 +36,7 @@ const (
 
 // roleOf returns the role of the event, given its name.
 func (e *event) roleOf(name string) role {
-	viaAPI := e.FromMe && e.Source == sourceAPI
+	viaAPI := e.FromMe && e.Source == payload.SourceAPI
 	switch {
 	case e.History: // the format can't mark a message as old, so a bot would reply to it
 		return ignored
@@ -128,10 +75,10 @@ func Body(w *account.Webhook, c ownership.Cliente, stored *account.Event) ([]byt
 	if err := json.Unmarshal(stored.Payload, &e); err != nil {
 		return nil, err
 	}
-	if e.Account == "" && e.FromMe {
-		e.Account = phoneOf(e.From)
+	if e.Own == "" && e.FromMe {
+		e.Own = phoneOf(e.From)
 	}
-	v := value{Product: "whatsapp", Metadata: metadata{Phone: e.Account, ID: c.String()}, Contacts: []contact{e.otherParty()}}
+	v := value{Product: "whatsapp", Metadata: metadata{Phone: e.Own, ID: c.String()}, Contacts: []contact{e.otherParty()}}
 	field := "messages"
 	switch e.roleOf(stored.Name) {
 	case statusUpdate:

@@ -1,6 +1,10 @@
 package cloudapi
 
-import "cmp"
+import (
+	"cmp"
+
+	"go.mau.fi/util/ptr"
+)
 
 // envelope is the body of a webhook call. Clients read only the first entry, the first change and the first message or
 // status, so there is one of each.
@@ -45,10 +49,10 @@ type profile struct {
 
 // otherParty returns the contact that the event is about. For an outgoing group message, that is the account itself.
 func (e *event) otherParty() contact {
-	phone, lid, name := e.Phone, e.LID, e.Name
+	phone, lid, name := ptr.Val(e.Phone), ptr.Val(e.LID), ptr.Val(e.Name)
 	switch {
 	case e.FromMe && e.Group:
-		phone, lid = e.Account, ""
+		phone, lid = e.Own, ""
 	case e.FromMe:
 		name = "" // Name is the account's own
 	}

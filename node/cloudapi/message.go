@@ -5,6 +5,8 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 
+	"go.mau.fi/util/ptr"
+
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/node/payload"
@@ -86,10 +88,13 @@ type unsupported struct {
 
 // message converts the event of an incoming message, or of one that the account sent from its phone.
 func (e *event) message(c ownership.Cliente, stored *account.Event) message {
-	m := message{From: e.address(e.Phone, e.LID), UserID: UserID(e.LID, e.Phone), ID: MessageID(e.ID), At: unixTimestamp(stored)}
+	phone := ptr.Val(e.Phone)
+	lid := ptr.Val(e.LID)
+
+	m := message{From: e.address(phone, lid), UserID: UserID(lid, phone), ID: MessageID(e.ID), At: unixTimestamp(stored)}
 	m.Context, m.Referral = e.context(), e.referral()
 	if e.FromMe {
-		m.From, m.UserID, m.To, m.ToUser = e.Account, UserID("", e.Account), m.From, m.UserID
+		m.From, m.UserID, m.To, m.ToUser = e.Own, UserID("", e.Own), m.From, m.UserID
 	}
 	if e.Group {
 		m.GroupID = e.Chat
@@ -102,13 +107,13 @@ func (e *event) message(c ownership.Cliente, stored *account.Event) message {
 	case e.RefersTo != nil && stored.Name == account.EventReaction && e.Emoji != nil:
 		m.body = body{Type: "reaction", Reaction: &reaction{MessageID(e.RefersTo.ID), *e.Emoji}}
 	case e.RefersTo != nil && stored.Name == account.EventEdited:
-		m.body = body{Type: "edit", Edit: &edit{MessageID(e.RefersTo.ID), e.content.body("")}}
+		m.body = body{Type: "edit", Edit: &edit{MessageID(e.RefersTo.ID), e.body("")}}
 	case e.RefersTo != nil && stored.Name == account.EventRevoked:
 		m.body = body{Type: "revoke", Revoke: &revoke{MessageID(e.RefersTo.ID)}}
 	case stored.Name == account.EventReaction: // the reaction is unreadable
 		m.body = body{Type: "unsupported", Unsupported: &unsupported{"reaction"}}
 	default:
-		m.body = e.content.body(id)
+		m.body = e.body(id)
 	}
 	if m.Unsupported != nil {
 		m.Errors = newErrors(131051, "Message type unknown", "The message type "+m.Unsupported.Type+" has no Cloud API equivalent")
@@ -117,29 +122,30 @@ func (e *event) message(c ownership.Cliente, stored *account.Event) message {
 }
 
 // body converts the content of a message. id is the media ID of its file.
-func (c *content) body(id string) body {
-	if reply, ok := c.reply(); ok {
+func (e *event) body(id string) body {
+	if reply, ok := e.reply(); ok {
 		return reply
 	}
-	msgText := c.fullText()
+	msgText := e.fullText()
 	switch {
-	case c.Type == "text", msgText != "" && c.isText():
+	case e.Type == "text", msgText != "" && e.isText():
 		return body{Type: "text", Text: &text{msgText}}
-	case c.ViewOnce && (c.Media == nil || c.Media.URL == "" && id != ""):
+	case e.ViewOnce && (e.Media == nil || ptr.Val(e.Media.URL) == "" && id != ""):
 		return body{Type: "unsupported", Unsupported: &unsupported{"view_once"}}
-	case c.Location != nil:
-		return body{Type: "location", Location: c.Location}
-	case len(c.Contacts) > 0:
+	case e.Location != nil:
+		l := e.Location
+		return body{Type: "location", Location: &location{l.Latitude, l.Longitude, ptr.Val(l.Name), ptr.Val(l.Address)}}
+	case len(e.Contacts) > 0:
 		b := body{Type: "contacts"}
-		for _, one := range c.Contacts {
-			b.Contacts = append(b.Contacts, newCard(one.Name, one.Phone, one.VCard))
+		for _, one := range e.Contacts {
+			b.Contacts = append(b.Contacts, newCard(one.Name, ptr.Val(one.Phone), one.VCard))
 		}
 		return b
-	case c.Media == nil:
-		return body{Type: "unsupported", Unsupported: &unsupported{cmp.Or(c.Type, "unknown")}}
+	case e.Media == nil:
+		return body{Type: "unsupported", Unsupported: &unsupported{cmp.Or(e.Type, "unknown")}}
 	}
-	f := &file{ID: id, Mimetype: c.Media.Mimetype, SHA256: hexToBase64(c.Media.SHA256), Filename: c.Media.Filename, Caption: msgText}
-	switch kind := cmp.Or(c.Media.Type, c.Type); kind {
+	f := &file{ID: id, Mimetype: e.Media.Mimetype, SHA256: hexToBase64(e.Media.SHA256), Filename: ptr.Val(e.Media.Filename), Caption: msgText}
+	switch kind := cmp.Or(e.Media.Type, e.Type); kind {
 	case "image":
 		return body{Type: "image", Image: f}
 	case "video":
@@ -148,7 +154,7 @@ func (c *content) body(id string) body {
 		f.Voice = new(kind == "voice")
 		return body{Type: "audio", Audio: f}
 	case "sticker":
-		f.Animated = &c.Media.Animated
+		f.Animated = &e.Media.Animated
 		return body{Type: "sticker", Sticker: f}
 	}
 	return body{Type: "document", Document: f}
@@ -156,8 +162,8 @@ func (c *content) body(id string) body {
 
 // isText reports whether the format represents the message as text. Meta delivers a question about a product that way,
 // without its picture.
-func (c *content) isText() bool {
-	return payload.HasTextFallback(c.Type) && (c.Text != nil || c.Type == "product" || c.Media == nil && c.Caption == "")
+func (e *event) isText() bool {
+	return payload.HasTextFallback(e.Type) && (e.Text != nil || e.Type == "product" || e.Media == nil && ptr.Val(e.Caption) == "")
 }
 
 // hexToBase64 converts a file's hash to the encoding of Meta's webhooks. Events and Meta's media route use hexadecimal.

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"go.mau.fi/util/ptr"
+
 	"session-manager/node/account"
 )
 
@@ -36,42 +38,42 @@ type templateButton struct {
 }
 
 // reply returns the body for a tapped button, a chosen row or a filled-in form. ok is false for any other message.
-func (c *content) reply() (b body, ok bool) {
+func (e *event) reply() (b body, ok bool) {
 	var i interactive
 	switch {
-	case c.Form != nil:
-		i = interactive{Type: "nfm_reply", Form: &formReply{Name: c.Form.Name, Body: c.fullText(), Response: "{}"}}
-		if c.Form.Name == "galaxy_message" { // what phones call a flow
+	case e.Form != nil:
+		i = interactive{Type: "nfm_reply", Form: &formReply{Name: e.Form.Name, Body: e.fullText(), Response: "{}"}}
+		if e.Form.Name == "galaxy_message" { // what phones call a flow
 			i.Form.Name = "flow"
 		}
-		if response := strings.TrimSpace(c.Form.Response); strings.HasPrefix(response, "{") && json.Valid([]byte(response)) {
+		if response := strings.TrimSpace(e.Form.Response); strings.HasPrefix(response, "{") && json.Valid([]byte(response)) {
 			i.Form.Response = response // clients parse it as an object without a check
 		}
-	case c.Choice == nil:
+	case e.Choice == nil:
 		return b, false
-	case c.Type == "templateButtonReply":
-		return body{Type: "button", Button: &templateButton{Text: c.Choice.Title, Payload: c.Choice.ID}}, true
-	case c.Choice.Kind == account.ListChoices:
-		i = interactive{Type: "list_reply", List: &choice{c.Choice.ID, c.Choice.Title, c.Choice.Description}}
+	case e.Type == "templateButtonReply":
+		return body{Type: "button", Button: &templateButton{Text: e.Choice.Title, Payload: e.Choice.ID}}, true
+	case e.Choice.Kind == account.ListChoices:
+		i = interactive{Type: "list_reply", List: &choice{e.Choice.ID, e.Choice.Title, e.Choice.Description}}
 	default:
-		i = interactive{Type: "button_reply", Button: &choice{ID: c.Choice.ID, Title: c.Choice.Title}}
+		i = interactive{Type: "button_reply", Button: &choice{ID: e.Choice.ID, Title: e.Choice.Title}}
 	}
 	return body{Type: "interactive", Interactive: &i}, true
 }
 
 // fullText returns the text or caption of a message, followed by a line for its order and for each button. The format
 // has no incoming buttons, and a link or a code often appears only in a button.
-func (c *content) fullText() string {
-	result := c.Caption
-	if c.Text != nil {
-		result = *c.Text
+func (e *event) fullText() string {
+	result := ptr.Val(e.Caption)
+	if e.Text != nil {
+		result = *e.Text
 	}
 	var lines []string
-	if o := c.Order; o != nil { // Meta's order type needs the items, which the message doesn't list
+	if o := e.Order; o != nil { // Meta's order type needs the items, which the message doesn't list
 		amount := strconv.FormatFloat(o.Amount, 'f', -1, 64)
 		lines = append(lines, strings.TrimSpace(fmt.Sprintf("Order %s: %d item(s), %s %s", o.ID, o.ItemCount, amount, o.Currency)))
 	}
-	for _, b := range c.Buttons {
+	for _, b := range e.Buttons {
 		if detail := cmp.Or(b.URL, b.Phone, b.Code, b.Description); detail != "" {
 			lines = append(lines, "- "+b.Title+": "+detail)
 		} else if b.Title != "" {

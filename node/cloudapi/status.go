@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"strconv"
 
+	"go.mau.fi/util/ptr"
+
 	"session-manager/node/account"
 )
 
@@ -42,7 +44,7 @@ func newErrors(code int, title, details string) []apiError {
 func (e *event) status(stored *account.Event) status {
 	s := status{
 		ID: MessageID(e.ID), Status: "sent", Timestamp: unixTimestamp(stored),
-		Recipient: e.address(e.Phone, e.LID), RecipientID: UserID(e.LID, e.Phone), Data: e.Data,
+		Recipient: e.address(ptr.Val(e.Phone), ptr.Val(e.LID)), RecipientID: UserID(ptr.Val(e.LID), ptr.Val(e.Phone)), Data: e.CallbackData,
 	}
 	if stored.Name == account.EventAck {
 		s.Status = statuses[e.Ack]

@@ -2,14 +2,13 @@ package outbox
 
 import (
 	"context"
-	"encoding/json"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/address"
 	"session-manager/node/lib/fair"
+	"session-manager/node/message"
 	"session-manager/node/ownership"
 )
 
@@ -83,7 +82,7 @@ func (a *Account) Publish(e account.Event) {
 	if a.holdsNone.Load() {
 		return
 	}
-	if e.Name == account.EventRestriction || e.Name == account.EventMessage && a.addWriter(e.Payload) {
+	if e.Name == account.EventRestriction || e.Name == account.EventMessage && a.addWriter(message.Parse(e)) {
 		a.scheduler.nudge(a)
 	}
 }
@@ -95,20 +94,15 @@ func (a *Account) Advance(int64) {}
 const maxWriters = 1000
 
 // addWriter records the chat of an incoming message, and reports whether it is a private one.
-func (a *Account) addWriter(payload []byte) bool {
-	var m struct {
-		Phone   string `json:"phone"`
-		LID     string `json:"lid"`
-		IsGroup bool   `json:"is_group"`
-	}
-	if json.Unmarshal(payload, &m) != nil || m.IsGroup {
+func (a *Account) addWriter(m *message.Stored) bool {
+	if m.Group {
 		return false
 	}
 
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if len(a.writers) < maxWriters {
-		a.writers = append(a.writers, address.InEvent("", m.Phone, m.LID).WithForms()...)
+		a.writers = append(a.writers, m.Author().Chat().WithForms()...)
 	}
 	return true
 }

@@ -92,7 +92,7 @@ func (d *Display) Quote() string {
 
 	quoted := *d.Quoted
 	quoted.OmitQuote = true
-	if quoted.FromMe == d.FromMe && (!d.Group || quoted.From == d.From) {
+	if quoted.FromMe == d.FromMe && (!d.Group || quoted.SameAuthor(&d.Message)) {
 		return label("Reply to own message", quoted.Text())
 	}
 	return label("Reply to", quoted.Text())

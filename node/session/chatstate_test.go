@@ -14,6 +14,7 @@ import (
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
@@ -128,7 +129,7 @@ func TestChatSettingsReachThePhone(t *testing.T) {
 	o.must(o.do(&account.ChangeChatSettings{Chat: friend, Pinned: new(true), Unread: new(true), MutedUntil: &until}))
 	o.wantShown(friend, phone.ChatView{Pinned: true, Unread: true, MutedUntil: until.UnixMilli()})
 	lid := server.LIDOf(friend) + "@lid"
-	id := account.ChatID{JID: directChat, PersonID: account.PersonID{Phone: friend, LID: lid}}
+	id := account.ChatID{JID: directChat, Person: address.Person{Phone: friend, LID: lid}}
 	want := account.ChatSettings{ChatID: id, Pinned: true, Unread: true, MutedUntil: until}
 	for _, name := range []string{friend, lid} {
 		if got := o.settings(name); !reflect.DeepEqual(got, want) {

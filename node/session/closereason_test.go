@@ -165,7 +165,7 @@ func TestHandlerBlockedDuringADisconnect(t *testing.T) {
 			fx.eventually("all messages acknowledged", func() bool { return fx.emu.Devices()[0].Queued == 0 })
 			fx.waitState(s, account.Ready)
 			for i, text := range []string{"while blocked", "afterwards"} {
-				if _, err := s.Send(t.Context(), message(text, text)); err != nil {
+				if _, err := s.Send(t.Context(), keyedText(text, text)); err != nil {
 					t.Fatal(err)
 				}
 				fx.eventually(text, func() bool { inbox := fx.inbox(friend); return len(inbox) > i && inbox[len(inbox)-1].Text == text })

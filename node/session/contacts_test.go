@@ -13,6 +13,7 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
@@ -73,7 +74,7 @@ func TestBlocking(t *testing.T) {
 	fx := newFixture(t)
 	s := fx.pair(newFakeAccount(t))
 	third := addPhone(t, fx, "5491100000003")
-	list := func() []account.PersonID {
+	list := func() []address.Person {
 		t.Helper()
 		var c account.ListBlocked
 		if err := s.Do(t.Context(), &c); err != nil {
@@ -81,15 +82,15 @@ func TestBlocking(t *testing.T) {
 		}
 		return c.People
 	}
-	someone := func(number string) account.PersonID {
-		return account.PersonID{Phone: number, LID: server.LIDOf(number) + "@lid"}
+	someone := func(number string) address.Person {
+		return address.Person{Phone: number, LID: server.LIDOf(number) + "@lid"}
 	}
 	for _, who := range []string{"+54 9 11 0000-0002", friend, third + "@c.us"} {
 		if err := s.Do(t.Context(), &account.Block{Who: who}); err != nil {
 			t.Fatalf("%s: %v", who, err)
 		}
 	}
-	if got := list(); !slices.Equal(got, []account.PersonID{someone(friend), someone(third)}) {
+	if got := list(); !slices.Equal(got, []address.Person{someone(friend), someone(third)}) {
 		t.Errorf("blocked: %+v", got)
 	}
 	for range 2 {
@@ -97,7 +98,7 @@ func TestBlocking(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got := list(); !slices.Equal(got, []account.PersonID{someone(third)}) {
+	if got := list(); !slices.Equal(got, []address.Person{someone(third)}) {
 		t.Errorf("after unblocking: %+v", got)
 	}
 	if err := s.Do(t.Context(), &account.Block{Who: mine}); !errors.Is(err, account.ErrInvalidRecipient) {
@@ -130,7 +131,7 @@ func TestBlockDoesNotRevealUnknownNumber(t *testing.T) {
 	fx, acct := newFixture(t), newFakeAccount(t)
 	s := fx.pair(acct)
 	lid := server.LIDOf(friend) + "@lid"
-	if _, err := s.Send(t.Context(), message("a", "hola")); err != nil { // stores the mapping between number and LID
+	if _, err := s.Send(t.Context(), keyedText("a", "hola")); err != nil { // stores the mapping between number and LID
 		t.Fatal(err)
 	}
 	awaitFetches(t, s)
@@ -142,7 +143,7 @@ func TestBlockDoesNotRevealUnknownNumber(t *testing.T) {
 		t.Fatal(err)
 	}
 	var c account.ListBlocked
-	if err := s.Do(t.Context(), &c); err != nil || !slices.Equal(c.People, []account.PersonID{{LID: lid}}) {
+	if err := s.Do(t.Context(), &c); err != nil || !slices.Equal(c.People, []address.Person{{LID: lid}}) {
 		t.Errorf("%+v %v", c.People, err)
 	}
 }

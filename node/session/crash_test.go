@@ -65,7 +65,7 @@ func TestGoroutinesHaveAccountLabel(t *testing.T) {
 	}
 	fx.waitState(s, account.Ready)
 	check("when it is ready")
-	if _, err := s.Send(context.Background(), message("k", "hola")); err != nil {
+	if _, err := s.Send(context.Background(), keyedText("k", "hola")); err != nil {
 		t.Fatal(err)
 	}
 	check("after a send")
@@ -102,7 +102,7 @@ func TestPanicInSendIsContained(t *testing.T) {
 	}
 	s.Wake()
 	fx.waitState(s, account.Ready)
-	if _, err := s.Send(context.Background(), message("k", "hola")); err != nil {
+	if _, err := s.Send(context.Background(), keyedText("k", "hola")); err != nil {
 		t.Error(err)
 	}
 }

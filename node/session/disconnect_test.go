@@ -25,7 +25,7 @@ func TestUnlinkedThenPairedAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	fx.waitState(s, account.DisconnectedLogout)
-	if _, err := s.Send(context.Background(), message("k", "x")); !errors.Is(err, account.ErrNotReady) {
+	if _, err := s.Send(context.Background(), keyedText("k", "x")); !errors.Is(err, account.ErrNotReady) {
 		t.Errorf("send after logout: %v", err)
 	}
 	s.Wake()
@@ -118,7 +118,7 @@ func TestReconnectsAfterDroppedSocket(t *testing.T) {
 	fx.waitState(s, account.DisconnectedRecoverable)
 	fx.emu.ClearFaults()
 	fx.waitState(s, account.Ready)
-	if _, err := s.Send(context.Background(), message("k", "back")); err != nil {
+	if _, err := s.Send(context.Background(), keyedText("k", "back")); err != nil {
 		t.Error(err)
 	}
 }

@@ -109,7 +109,7 @@ func TestReceiptsAreRecordedOnce(t *testing.T) {
 	acct := newFakeAccount(t)
 	s := fx.pair(acct)
 	before := acct.eventCount()
-	sent, err := s.Send(context.Background(), message("k1", "hola"))
+	sent, err := s.Send(context.Background(), keyedText("k1", "hola"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -143,7 +143,7 @@ func TestReceiptsAreRecordedOnce(t *testing.T) {
 	if err := fx.emu.Read(mine, phone.ReadRequest{IDs: []string{id}}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Send(context.Background(), message("k2", "after it")); err != nil {
+	if _, err := s.Send(context.Background(), keyedText("k2", "after it")); err != nil {
 		t.Fatal(err)
 	}
 	acct.mu.Lock()
@@ -259,7 +259,7 @@ func TestRejectedSendRecordsErrorReceipt(t *testing.T) {
 	acct := newFakeAccount(t)
 	s := fx.pair(acct)
 	fx.setFault(fault.Fault{Kind: fault.Nack, Code: 463, Count: 1})
-	if _, err := s.Send(context.Background(), message("k1", "hola")); err == nil {
+	if _, err := s.Send(context.Background(), keyedText("k1", "hola")); err == nil {
 		t.Fatal("Send succeeded, want an error")
 	}
 	acct.mu.Lock()

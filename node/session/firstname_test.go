@@ -23,7 +23,7 @@ func TestFirstMessageAfterLinkingHasTheName(t *testing.T) {
 	t.Run("immediate send", func(t *testing.T) {
 		t.Parallel()
 		fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{})
-		_, err := fx.pair(newFakeAccount(t)).Send(t.Context(), message("k", "hola"))
+		_, err := fx.pair(newFakeAccount(t)).Send(t.Context(), keyedText("k", "hola"))
 		expectName(fx, err)
 	})
 	t.Run("slow phone", func(t *testing.T) {
@@ -31,7 +31,7 @@ func TestFirstMessageAfterLinkingHasTheName(t *testing.T) {
 		fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{SilentPhones: true})
 		s := fx.pair(newFakeAccount(t))
 		sent := make(chan error, 1)
-		go func() { _, err := s.Send(t.Context(), message("k", "hola")); sent <- err }()
+		go func() { _, err := s.Send(t.Context(), keyedText("k", "hola")); sent <- err }()
 		select {
 		case err := <-sent:
 			t.Fatalf("the send didn't wait for the name: %v", err)

@@ -143,7 +143,7 @@ func (fx *fixture) pair(acct *fakeAccount) *Session {
 	return s
 }
 
-func message(key, text string) account.Message {
+func keyedText(key, text string) account.Message {
 	return account.Message{To: friend, Text: text, Key: key, BodyHash: sha256.Sum256([]byte(text))}
 }
 

@@ -212,7 +212,7 @@ func TestOwnPrivacyTokenIsNeverSent(t *testing.T) {
 	fx := newFixture(t)
 	s := fx.pair(newFakeAccount(t))
 	own := s.client.Store.GetLID().ToNonAD()
-	people := []groupchat.Person{{JID: own}, {JID: s.client.Store.GetJID().ToNonAD()}, {JID: types.NewJID("1", types.HiddenUserServer)}}
+	people := []groupchat.Candidate{{JID: own}, {JID: s.client.Store.GetJID().ToNonAD()}, {JID: types.NewJID("1", types.HiddenUserServer)}}
 	for _, p := range people {
 		token := wastore.PrivacyToken{User: p.JID, Token: []byte("t"), Timestamp: time.Now()}
 		if err := s.client.Store.PrivacyTokens.PutPrivacyTokens(t.Context(), token); err != nil {

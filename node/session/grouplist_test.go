@@ -198,7 +198,7 @@ func TestUnansweredGroupQueriesDoNotBlockMessages(t *testing.T) {
 		t.Fatal(err)
 	}
 	fx.waitEvent(acct, before, account.EventMessage)
-	if _, err := s.Send(t.Context(), message("k1", "yes")); err != nil {
+	if _, err := s.Send(t.Context(), keyedText("k1", "yes")); err != nil {
 		t.Error(err)
 	}
 	if len(ended) > 0 {

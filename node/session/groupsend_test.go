@@ -137,7 +137,7 @@ func TestBlockedGroupSendDoesNotBlockOtherChats(t *testing.T) {
 		t.Fatal(err)
 	}
 	fx.waitEvent(acct, before, account.EventMessage)
-	if _, err := s.Send(context.Background(), message("k1", "yes")); err != nil {
+	if _, err := s.Send(context.Background(), keyedText("k1", "yes")); err != nil {
 		t.Error(err)
 	}
 	if len(ended) > 0 {

@@ -120,7 +120,7 @@ func TestInlineHistoryDoesNotWaitForDownloads(t *testing.T) {
 	t.Parallel()
 	fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{})
 	s := fx.pair(newFakeAccount(t))
-	if _, err := s.Send(t.Context(), message("k", "hello")); err != nil {
+	if _, err := s.Send(t.Context(), keyedText("k", "hello")); err != nil {
 		t.Fatal(err)
 	}
 	fx.eventually("the message", func() bool { return len(fx.inbox(friend)) == 1 })

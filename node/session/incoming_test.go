@@ -155,7 +155,7 @@ func TestEventRejectedByDatabaseIsAcknowledged(t *testing.T) {
 	if !s.handleEvent(s.client, another.UnwrapRaw()) {
 		t.Error("the message was not acknowledged")
 	}
-	if _, err := s.Send(context.Background(), message("k", "still there")); err != nil {
+	if _, err := s.Send(context.Background(), keyedText("k", "still there")); err != nil {
 		t.Error(err)
 	}
 	if now := fx.emu.Devices()[0].Logins; now != logins {

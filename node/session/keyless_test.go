@@ -18,7 +18,7 @@ import (
 
 // sendKeyless sends like a caller without an idempotency key.
 func sendKeyless(s *Session, text string) (key string, sent account.Sent, err error) {
-	m := message(autokey.NewKey(), text)
+	m := keyedText(autokey.NewKey(), text)
 	sent, err = s.Send(context.Background(), m)
 	return m.Key, sent, err
 }
@@ -48,11 +48,11 @@ func TestKeylessRetryKeepsMessageID(t *testing.T) {
 	// The acknowledgement is lost, so the outcome is unknown.
 	fx.emu.SetFault(fault.Fault{Kind: "lose_ack", Number: mine})
 	fx.engine.node.AckTimeout.Set(shortTimeout)
-	if _, err := s.Send(fx.cancelAfter(referee.KindMessage), message(autokey.NewKey(), "lost")); !errors.Is(err, ownership.ErrUnknownOutcome) {
+	if _, err := s.Send(fx.cancelAfter(referee.KindMessage), keyedText(autokey.NewKey(), "lost")); !errors.Is(err, ownership.ErrUnknownOutcome) {
 		t.Fatalf("%v", err)
 	}
 	fx.engine.node.AckTimeout.Set(conn.AckTimeout)
-	repeat := message(autokey.NewKey(), "lost")
+	repeat := keyedText(autokey.NewKey(), "lost")
 	if isRetry, _ := s.keyed.IsRetry(t.Context(), repeat.Key, repeat.BodyHash); !isRetry { // otherwise pacing would delay the retry
 		t.Error("IsRetry = false, want true")
 	}
@@ -119,7 +119,7 @@ func TestUnreadableStoredSendHasUnknownOutcome(t *testing.T) {
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
 	s := fx.pair(acct)
-	first := message(autokey.NewKey(), "hola")
+	first := keyedText(autokey.NewKey(), "hola")
 	stored := account.Send{
 		Key: first.Key, MessageID: keyed.MessageID(s.conn.Hold.Cliente(), first.Key, first.BodyHash), BodyHash: first.BodyHash,
 	}

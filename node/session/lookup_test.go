@@ -34,7 +34,7 @@ func TestThrottledLookupFailsSendTemporarily(t *testing.T) {
 	fx.setFault(fault.Fault{Kind: fault.Lookup, Backoff: 1, Count: 1})
 	before := fx.lookups()
 	send := func(key string) error {
-		_, err := s.Send(context.Background(), message(key, key))
+		_, err := s.Send(context.Background(), keyedText(key, key))
 		return err
 	}
 	var throttled *account.ThrottledError
@@ -62,7 +62,7 @@ func TestNewPairingResetsThrottlingAndLocks(t *testing.T) {
 	fx := newFixture(t)
 	s := fx.pair(newFakeAccount(t))
 	fx.setFault(fault.Fault{Kind: fault.Lookup, Backoff: 3600, Count: 1})
-	if _, err := s.Send(t.Context(), message("a", "a")); !errors.As(err, new(*account.ThrottledError)) {
+	if _, err := s.Send(t.Context(), keyedText("a", "a")); !errors.As(err, new(*account.ThrottledError)) {
 		t.Fatal(err)
 	}
 	locked := func() bool {
@@ -85,7 +85,7 @@ func TestNewPairingResetsThrottlingAndLocks(t *testing.T) {
 		t.Fatal(err)
 	}
 	fx.waitState(s, account.Ready)
-	if _, err := s.Send(t.Context(), message("a", "a")); err != nil {
+	if _, err := s.Send(t.Context(), keyedText("a", "a")); err != nil {
 		t.Error(err)
 	}
 	if locked() {
@@ -196,14 +196,14 @@ func TestLookupDoesNotNeedSendLock(t *testing.T) {
 		t.Fatal(err)
 	}
 	sent := make(chan error, 1)
-	go func() { _, err := s.Send(context.Background(), message("a", "a")); sent <- err }()
+	go func() { _, err := s.Send(context.Background(), keyedText("a", "a")); sent <- err }()
 	fx.eventually("the lookup", func() bool { return fx.lookups() > before })
 	s.sender.Unlock()
 	if err := <-sent; err != nil {
 		t.Fatal(err)
 	}
 	lookups := fx.lookups()
-	if _, err := s.Send(context.Background(), message("b", "b")); err != nil || fx.lookups() != lookups {
+	if _, err := s.Send(context.Background(), keyedText("b", "b")); err != nil || fx.lookups() != lookups {
 		t.Errorf("got %v and %d lookups for a number whose LID is stored, want neither", err, fx.lookups()-lookups)
 	}
 }

@@ -162,7 +162,7 @@ func TestRequestedHistoryTriggersNothing(t *testing.T) {
 	ids, err := fx.emu.AddOldMessages(mine, phone.OldChat{Chat: friend, Messages: []phone.OldMessage{{Text: "1"}}})
 	fx.must(err)
 	fx.receiveText("hello")
-	question := message("q", "Which?")
+	question := keyedText("q", "Which?")
 	question.Choices = &account.Choices{Kind: account.ButtonChoices, Options: []account.Option{{ID: "a", Title: "A"}}}
 	fx.mustSend(fx.s, "question", question)
 
@@ -189,7 +189,7 @@ func TestHistoryStartsAtMessageThatNoLinkedDeviceWrote(t *testing.T) {
 	t.Parallel()
 	fx := newPhoneFixture(t, account.Settings{})
 	old := fx.addOld(2, time.Time{})
-	sent := fx.mustSend(fx.s, "sent", message("", "from the API"))
+	sent := fx.mustSend(fx.s, "sent", keyedText("", "from the API"))
 	if _, err := fx.requestHistory("1", friend, ""); !errors.Is(err, account.ErrNoHistoryAnchor) {
 		t.Errorf("got %v, want ErrNoHistoryAnchor", err)
 	}
@@ -294,7 +294,7 @@ func TestHistoryNeedsSessionWithPhone(t *testing.T) {
 	if _, err := fx.requestHistory("1", friend, ""); !errors.Is(err, account.ErrNoPhoneSession) {
 		t.Errorf("got %v, want ErrNoPhoneSession", err)
 	}
-	fx.mustSend(fx.s, "sent", message("", "hello"))
+	fx.mustSend(fx.s, "sent", keyedText("", "hello"))
 	fx.fetchHistory("2", friend, "")
 }
 

@@ -2,7 +2,6 @@ package session
 
 import (
 	"context"
-	"encoding/json"
 
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/proto/waE2E"
@@ -10,6 +9,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
+	"session-manager/node/message"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/conn"
 )
@@ -43,14 +44,13 @@ func (s *Session) storedOrder(ctx context.Context, c *account.ReadOrder) (*waE2E
 		return nil, err
 	}
 
-	for _, event := range events {
-		var p payload.Message
-		if json.Unmarshal(event.Payload, &p) != nil || p.Chat != c.Chat || p.From != c.From { // senders choose IDs
+	for _, p := range message.ParseAll(events) {
+		if !p.Addresses().Has(c.Chat) || !p.Author().Is(address.PersonAt(c.From)) { // senders choose IDs
 			continue
 		}
 
 		var m waE2E.Message
-		_ = proto.Unmarshal(event.Message, &m) // an unreadable message has no token
+		_ = proto.Unmarshal(p.Entry.Message, &m) // an unreadable message has no token
 		order, _ := payload.Classify(&m).Body().(*waE2E.OrderMessage)
 		if order.GetOrderID() == "" || order.GetToken() == "" {
 			return nil, account.ErrOrderUnavailable

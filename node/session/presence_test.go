@@ -36,7 +36,7 @@ func TestRecipientsSeeTheNameOfTheAccount(t *testing.T) {
 	fx.rename(s, "phone")
 	wantName := func(key, want string) {
 		t.Helper()
-		if _, err := s.Send(context.Background(), message(key, key)); err != nil {
+		if _, err := s.Send(context.Background(), keyedText(key, key)); err != nil {
 			t.Fatal(err)
 		}
 		inbox := fx.inbox(friend)

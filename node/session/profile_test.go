@@ -18,6 +18,7 @@ import (
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/session/internal/media"
 )
 
@@ -59,7 +60,7 @@ func TestAboutTextAndDefaultTimerCanBeChanged(t *testing.T) {
 		c := account.ChangeProfile{Change: account.ProfileChange{About: &text, DefaultTimer: new(604_800)}}
 		fx.must(s.Do(t.Context(), &c))
 		want := account.Profile{
-			PersonID: account.PersonID{Phone: mine, LID: server.LIDOf(mine) + "@lid"}, Name: c.Profile.Name,
+			Person: address.Person{Phone: mine, LID: server.LIDOf(mine) + "@lid"}, Name: c.Profile.Name,
 			About: text, DefaultTimer: new(604_800),
 		}
 		if !reflect.DeepEqual(c.Profile, want) {
@@ -268,7 +269,7 @@ func TestBusinessProfileHasEveryField(t *testing.T) {
 			{Day: "mon", Mode: "specific_hours", Opens: new(time.Duration(0)), Closes: new(10 * time.Hour)}, {Day: "tue", Mode: "open_24h"},
 		},
 	}
-	person := account.PersonID{Phone: friend, LID: server.LIDOf(friend) + "@lid"}
+	person := address.Person{Phone: friend, LID: server.LIDOf(friend) + "@lid"}
 	for _, who := range []string{person.Phone, person.LID} {
 		c := account.ReadBusinessProfile{Of: who}
 		if err := s.Do(t.Context(), &c); err != nil || c.Person != person || !reflect.DeepEqual(c.Profile, want) {

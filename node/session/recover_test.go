@@ -96,7 +96,7 @@ func TestOnlyRecentUnreadableMessagesAreRecovered(t *testing.T) {
 func TestLateCopyIsOfflineAndChoosesNothing(t *testing.T) {
 	t.Parallel()
 	fx := newPhoneFixture(t, account.Settings{})
-	question := message("q", "Which?")
+	question := keyedText("q", "Which?")
 	question.Choices = &account.Choices{Kind: account.ButtonChoices, Options: []account.Option{{ID: "a", Title: "A"}}}
 	fx.mustSend(fx.s, "question", question)
 	for id, late := range map[string]bool{"LATE": true, "PROMPT": false} {

@@ -18,7 +18,7 @@ func TestUnansweredRetryReceiptIsCounted(t *testing.T) {
 	s := fx.pair(acct)
 	sendText := func(key string) {
 		t.Helper()
-		if _, err := s.Send(context.Background(), message(key, key)); err != nil {
+		if _, err := s.Send(context.Background(), keyedText(key, key)); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -21,15 +21,15 @@ func TestPairSendReceive(t *testing.T) {
 	if phone := s.Snapshot().Phone; phone != "+"+mine {
 		t.Errorf("phone %q", phone)
 	}
-	sent, err := s.Send(context.Background(), message("k1", "hola"))
+	sent, err := s.Send(context.Background(), keyedText("k1", "hola"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	again, err := s.Send(context.Background(), message("k1", "hola"))
+	again, err := s.Send(context.Background(), keyedText("k1", "hola"))
 	if err != nil || again.MessageID != sent.MessageID {
 		t.Errorf("the same key again: %+v, %v", again, err)
 	}
-	if _, err := s.Send(context.Background(), message("k1", "other")); !errors.Is(err, account.ErrKeyReused) {
+	if _, err := s.Send(context.Background(), keyedText("k1", "other")); !errors.Is(err, account.ErrKeyReused) {
 		t.Errorf("the same key for another body: %v", err)
 	}
 	fx.eventually("the friend's phone to get it once", func() bool {

@@ -19,6 +19,7 @@ import (
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/events/chats"
 	"session-manager/node/lib/numberform"
 	"session-manager/node/ownership"
@@ -245,7 +246,7 @@ func TestAnAccountLearnsNothingFromAnotherAccount(t *testing.T) {
 		}
 	}
 	pairs, _, err := ours.db.Contacts.Pairs(t.Context(), ours.cliente, "", 100)
-	pairs = slices.DeleteFunc(pairs, func(p account.PersonID) bool { return p.Phone == mine || p.Phone == friend })
+	pairs = slices.DeleteFunc(pairs, func(p address.Person) bool { return p.Phone == mine || p.Phone == friend })
 	if len(pairs) > 0 || err != nil {
 		t.Errorf("the account lists %v, %v", pairs, err)
 	}

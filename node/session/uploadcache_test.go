@@ -94,7 +94,7 @@ func TestStalledUploadsDoNotBlockTexts(t *testing.T) {
 		})
 	}
 	fx.eventually("uploads", func() bool { return s.engine.media.Uploading() == media.MaxUploadsPerAccount })
-	if _, err := s.Send(context.Background(), message("text", "hola")); err != nil {
+	if _, err := s.Send(context.Background(), keyedText("text", "hola")); err != nil {
 		t.Error(err)
 	}
 	cancel()

@@ -2,11 +2,11 @@ package chats
 
 import (
 	"context"
-	"encoding/json"
 	"slices"
 
 	"session-manager/node/account"
 	"session-manager/node/address"
+	"session-manager/node/message"
 	"session-manager/node/ownership"
 	"session-manager/node/payload"
 )
@@ -41,7 +41,7 @@ func (r Reader) DisplayTexts(ctx context.Context, c ownership.Cliente, events []
 	displays := make([]*payload.Display, len(events))
 	for i, e := range events {
 		if displays[i] = current[e.Sequence]; displays[i] == nil { // it isn't indexed yet
-			displays[i] = parseDisplay(e.Payload)
+			displays[i] = &payload.Display{Message: message.Parse(e).Message}
 		}
 	}
 	if err := r.FindQuotes(ctx, c, displays...); err != nil {
@@ -114,11 +114,8 @@ func (r Reader) loadForDisplay(ctx context.Context, c ownership.Cliente, sequenc
 }
 
 func (m *Message) display() *payload.Display {
-	d := parseDisplay(m.entry.payload)
-	d.Message.Text = &m.Text
-	d.Caption = &m.Caption
-	d.Edited = m.state.Edited != nil
-	d.Deleted = m.state.Revoked != nil
+	d := &payload.Display{Message: m.stored.Message, Edited: m.state.Edit != nil, Deleted: m.state.IsDeleted()}
+	d.Content = m.state.Content
 
 	d.Tally = make(map[string]int)
 	for _, v := range m.state.Votes {
@@ -126,11 +123,5 @@ func (m *Message) display() *payload.Display {
 			d.Tally[option]++
 		}
 	}
-	return d
-}
-
-func parseDisplay(text []byte) *payload.Display {
-	d := new(payload.Display)
-	_ = json.Unmarshal(text, &d.Message) // use whichever fields parse
 	return d
 }

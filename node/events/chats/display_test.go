@@ -5,20 +5,22 @@ import (
 	"testing"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
+	"session-manager/node/message"
 	"session-manager/node/ownership"
 )
 
 func (l *fakeLog) MessagesWithID(_ context.Context, _ ownership.Cliente, id string) (list []account.IndexedMessage, err error) {
-	for n, e := range parseEntries(l.rows) {
+	for _, e := range message.ParseAll(l.rows) {
 		if e.ID == id {
-			list = append(list, account.IndexedMessage{Place: account.Place{Sequence: n}, Chat: e.addresses().IndexKey()})
+			list = append(list, account.IndexedMessage{Place: account.Place{Sequence: e.Entry.Sequence}, Chat: e.Addresses().IndexKey()})
 		}
 	}
 	return list, nil
 }
 
 func TestQuotesComeFromTheStoredMessageOfTheSameChat(t *testing.T) {
-	l := &fakeLog{people: []account.Person{{Phone: "111", LID: "1@lid"}}}
+	l := &fakeLog{people: []account.NamedPerson{{Person: address.Person{Phone: "111", LID: "1@lid"}}}}
 	text := map[string]any{"type": "text"}
 	l.put("message.sent", to("BY-NUMBER", "111", "", text))
 	l.put("message.sent", to("ELSEWHERE", "222", "2@lid", text))

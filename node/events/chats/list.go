@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"slices"
 
+	"go.mau.fi/util/ptr"
+
 	"session-manager/node/account"
 	"session-manager/node/address"
 	"session-manager/node/ownership"
@@ -122,19 +124,19 @@ func (r Reader) threadsNamed(ctx context.Context, c ownership.Cliente, f Filter,
 
 // describe converts a thread and its last message to the API form. linked is the account's number, or "".
 func describe(t *thread, last *Message, linked string) Chat {
-	chat := Chat{Chat: t.Chat, Name: nilIfEmpty(t.name()), Group: address.IsGroup(t.Chat), Last: last.JSON, Unread: t.unread}
-	if linked != "" && last.entry.Own != linked {
-		chat.PreviousNumber = last.entry.Own
+	chat := Chat{Chat: t.Chat, Name: ptr.NonZero(t.name()), Group: address.IsGroup(t.Chat), Last: last.JSON, Unread: t.unread}
+	if linked != "" && last.stored.Own != linked {
+		chat.PreviousNumber = last.stored.Own
 	}
 	if chat.Group {
 		return chat
 	}
-	chat.Phone, chat.LID = cmp.Or(nilIfEmpty(t.person.Phone), last.entry.Phone), cmp.Or(nilIfEmpty(t.person.LID), last.entry.LID)
+	chat.Phone, chat.LID = cmp.Or(ptr.NonZero(t.person.Phone), last.stored.Phone), cmp.Or(ptr.NonZero(t.person.LID), last.stored.LID)
 	if t.person.Phone != "" { // a number that only the message has may belong to someone else by now
 		chat.Chat = t.person.Phone + address.PhoneSuffix
 	}
-	if chat.Name == nil && !last.entry.FromMe {
-		chat.Name = last.entry.Name
+	if chat.Name == nil && !last.stored.FromMe {
+		chat.Name = last.stored.Name
 	}
 	return chat
 }

@@ -1,12 +1,14 @@
 package chats
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
 
+	"go.mau.fi/util/ptr"
+
 	"session-manager/node/account"
+	"session-manager/node/message"
 	"session-manager/node/ownership"
 )
 
@@ -20,9 +22,8 @@ type Message struct {
 	Text, Caption, Filename string
 	Size                    int // bytes that were read for the message and its changes
 
-	entry *entry
-	state messageState
-	parts *parts // nil if the message was deleted for everyone
+	stored *message.Stored
+	state  message.State
 }
 
 // Anyone can send an account many texts of 256 KB, or change a reaction without end, so a request limits what it reads.
@@ -89,94 +90,89 @@ func (r Reader) load(ctx context.Context, c ownership.Cliente, indexed []account
 			sequences = append(sequences, e.Sequence)
 		}
 	}
-	events, err := r.Log.EventsAt(ctx, c, sequences)
+	events, err := r.readEvents(ctx, c, sequences)
 	if err != nil {
 		return nil, err
 	}
-	entries := parseEntries(events)
-	if err := r.nameSenders(ctx, c, entries); err != nil {
-		return nil, err
-	}
 
-	var outgoing []string
-	for _, m := range indexed {
-		if e := entries[m.Sequence]; e != nil && e.FromMe {
-			outgoing = append(outgoing, e.ID)
-		}
-	}
-	var acks map[string]account.Ack
-	if len(outgoing) > 0 {
-		if acks, err = r.Log.Acks(ctx, c, outgoing); err != nil {
-			return nil, err
-		}
-	}
 	list := make([]Message, 0, len(indexed))
 	for _, m := range indexed {
-		e := entries[m.Sequence]
-		if e == nil { // it was deleted between the two queries
+		if events[m.Sequence] == nil { // it was deleted between the two queries
 			continue
 		}
-		var related []*entry
-		for _, other := range m.Related {
-			if other := entries[other.Sequence]; other != nil {
-				related = append(related, other)
-			}
-		}
-		if err := r.completeAddresses(ctx, c, e, related); err != nil {
+
+		rendered, err := r.render(ctx, c, m, events)
+		if err != nil {
 			return nil, err
 		}
-
-		state := stateOf(e, changesOf(e, related), acks)
-		if e.FromMe && *state.Ack == account.AckError {
-			if state.Error, err = r.Log.Rejection(ctx, c, e.ID); err != nil {
-				return nil, err
-			}
-		}
-		list = append(list, newMessage(m, e, state))
+		list = append(list, rendered)
 	}
 	return list, nil
 }
 
-// completeAddresses adds a person's missing address to a message in a direct chat, if a related event may have only that one.
-func (r Reader) completeAddresses(ctx context.Context, c ownership.Cliente, m *entry, related []*entry) error {
-	isApart := func(e *entry) bool { return e.isDirect() && !e.sameChat(m) }
-	if !m.isDirect() || (m.Phone == nil) == (m.LID == nil) || !slices.ContainsFunc(related, isApart) {
-		return nil
+// readEvents returns messages and changes with their delivery states, by sequence number.
+func (r Reader) readEvents(ctx context.Context, c ownership.Cliente, sequences []int64) (map[int64]*message.Stored, error) {
+	events, err := r.Log.EventsAt(ctx, c, sequences)
+	if err != nil {
+		return nil, err
 	}
-	jid := m.addresses().IndexKey()
-	people, err := r.people(ctx, c, []string{jid})
-	m.Phone, m.LID = cmp.Or(m.Phone, nilIfEmpty(people[jid].Phone)), cmp.Or(m.LID, nilIfEmpty(people[jid].LID))
-	return err
+	list := message.ParseAll(events)
+
+	if own := message.OwnIDs(list); len(own) > 0 {
+		acks, err := r.Log.Acks(ctx, c, own)
+		if err != nil {
+			return nil, err
+		}
+		message.SetAcks(list, acks)
+	}
+
+	bySequence := make(map[int64]*message.Stored, len(list))
+	for _, m := range list {
+		bySequence[m.Entry.Sequence] = m
+	}
+	return bySequence, r.nameSenders(ctx, c, list)
 }
 
-func newMessage(indexed account.IndexedMessage, e *entry, state messageState) Message {
-	m := Message{Place: indexed.Place, ID: e.ID, Chat: indexed.Chat, JSON: state.appendTo(e.payload), entry: e, state: state}
+// render applies a message's changes, which are among the events.
+func (r Reader) render(
+	ctx context.Context, c ownership.Cliente, indexed account.IndexedMessage, events map[int64]*message.Stored,
+) (m Message, err error) {
+	stored := events[indexed.Sequence]
+	var related []*message.Stored
+	for _, other := range indexed.Related {
+		if e := events[other.Sequence]; e != nil {
+			related = append(related, e)
+		}
+	}
+	if err := r.completeAddresses(ctx, c, stored, related); err != nil {
+		return m, err
+	}
+
+	m = Message{Place: indexed.Place, ID: stored.ID, Chat: indexed.Chat, stored: stored, state: message.Fold(stored, related)}
 	m.Size = indexed.Size + trimRelated(&indexed)
-	if state.Revoked != nil {
-		return m
+	if content := &m.state.Content; !m.state.IsDeleted() {
+		m.Text = ptr.Val(content.Text)
+		m.Caption = ptr.Val(content.Caption)
+		m.Filename = ptr.Val(ptr.Val(content.Media).Filename)
 	}
 
-	m.parts = &e.parts
-	m.Text, m.Caption = emptyIfNil(e.Text), emptyIfNil(e.Caption)
-	if edit := state.Edited; edit != nil {
-		m.Text, m.Caption = emptyIfNil(edit.Text), emptyIfNil(edit.Caption)
+	fields := fieldsOf(stored, &m.state)
+	if stored.Ack == account.AckError {
+		fields.Error, err = r.Log.Rejection(ctx, c, stored.ID)
 	}
-	if e.Media != nil {
-		m.Filename = e.Media.Filename
-	}
-	return m
+	m.JSON = fields.appendTo(stored.Entry.Payload)
+	return m, err
 }
 
-func nilIfEmpty(text string) *string {
-	if text == "" {
+// completeAddresses adds a person's missing address to a message in a direct chat, if a related event may have only that one.
+func (r Reader) completeAddresses(ctx context.Context, c ownership.Cliente, m *message.Stored, related []*message.Stored) error {
+	isApart := func(e *message.Stored) bool { return !e.Group && !e.Addresses().Is(m.Addresses()) }
+	if m.Group || (m.Phone == nil) == (m.LID == nil) || !slices.ContainsFunc(related, isApart) {
 		return nil
 	}
-	return &text
-}
 
-func emptyIfNil(text *string) string {
-	if text == nil {
-		return ""
-	}
-	return *text
+	jid := m.Addresses().IndexKey()
+	people, err := r.people(ctx, c, []string{jid})
+	m.Complete(people[jid].Person)
+	return err
 }

@@ -8,6 +8,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/address"
+	"session-manager/node/message"
 	"session-manager/node/ownership"
 )
 
@@ -16,7 +17,7 @@ type fakeLog struct {
 	Log
 	rows   []account.Event // in sequence order
 	acks   map[string]account.Ack
-	people []account.Person
+	people []account.NamedPerson
 }
 
 func (l *fakeLog) put(name string, payload map[string]any) {
@@ -28,17 +29,17 @@ func (l *fakeLog) put(name string, payload map[string]any) {
 }
 
 func (l *fakeLog) MessagesAt(_ context.Context, _ ownership.Cliente, sequences []int64) (list []account.IndexedMessage, err error) {
-	entries := parseEntries(l.rows)
-	for _, n := range sequences {
-		e := entries[n]
-		if e == nil || !e.isMessage() {
+	all := message.ParseAll(l.rows)
+	for _, e := range all {
+		n := e.Entry.Sequence
+		if !slices.Contains(sequences, n) || !e.IsMessage() {
 			continue
 		}
-		m := account.IndexedMessage{Place: account.Place{Sequence: n}, Size: len(e.payload)}
-		for _, row := range slices.Backward(l.rows) {
-			if o := entries[row.Sequence]; o.isMessage() && o.ID == e.ID && o.sequence > n || o.RefersTo != nil && o.RefersTo.ID == e.ID {
-				kind := slices.Index(account.EventNames, o.event)
-				m.Related = append(m.Related, account.RelatedEvent{Sequence: o.sequence, Kind: kind, Size: len(o.payload)})
+		m := account.IndexedMessage{Place: account.Place{Sequence: n}, Size: len(e.Entry.Payload)}
+		for _, o := range slices.Backward(all) {
+			if o.IsMessage() && o.ID == e.ID && o.Entry.Sequence > n || o.RefersTo != nil && o.RefersTo.ID == e.ID {
+				kind := slices.Index(account.EventNames, o.Entry.Name)
+				m.Related = append(m.Related, account.RelatedEvent{Sequence: o.Entry.Sequence, Kind: kind, Size: len(o.Entry.Payload)})
 			}
 		}
 		list = append(list, m)
@@ -82,18 +83,18 @@ func (l *fakeLog) KnownPairs(context.Context, ownership.Cliente, []string) (addr
 	return pairs, nil
 }
 
-func (l *fakeLog) People(_ context.Context, _ ownership.Cliente, phones, lids []string) (list []account.Person, err error) {
-	find := func(person account.Person, is func(account.Person) bool) {
+func (l *fakeLog) People(_ context.Context, _ ownership.Cliente, phones, lids []string) (list []account.NamedPerson, err error) {
+	find := func(person account.NamedPerson, is func(account.NamedPerson) bool) {
 		if i := slices.IndexFunc(l.people, is); i >= 0 {
 			person = l.people[i]
 		}
 		list = append(list, person)
 	}
 	for _, phone := range phones {
-		find(account.Person{Phone: phone}, func(p account.Person) bool { return p.Phone == phone })
+		find(account.NamedPerson{Person: address.Person{Phone: phone}}, func(p account.NamedPerson) bool { return p.Phone == phone })
 	}
 	for _, lid := range lids {
-		find(account.Person{LID: lid}, func(p account.Person) bool { return p.LID == lid })
+		find(account.NamedPerson{Person: address.Person{LID: lid}}, func(p account.NamedPerson) bool { return p.LID == lid })
 	}
 	return list, nil
 }
@@ -140,7 +141,7 @@ func expectStates(t *testing.T, l *fakeLog, want ...string) {
 	for _, loaded := range l.load(t) {
 		var m struct {
 			ID, From string
-			messageState
+			stateFields
 		}
 		if err := json.Unmarshal(loaded.JSON, &m); err != nil {
 			t.Fatal(err)

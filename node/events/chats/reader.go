@@ -42,7 +42,7 @@ type Log interface {
 	KnownPairs(ctx context.Context, c ownership.Cliente, jids []string) (address.Pairs, error)
 	// People returns what the account knows about each of the given phone numbers (digits) and LIDs (JIDs), in that
 	// order.
-	People(ctx context.Context, c ownership.Cliente, phones, lids []string) ([]account.Person, error)
+	People(ctx context.Context, c ownership.Cliente, phones, lids []string) ([]account.NamedPerson, error)
 }
 
 // Reader reads chats. It sees only indexed events, so callers run Log.CatchUp first.
@@ -74,7 +74,7 @@ func (r Reader) AddressesOfEach(ctx context.Context, c ownership.Cliente, named 
 }
 
 // people returns what the account knows about those JIDs that name a person.
-func (r Reader) people(ctx context.Context, c ownership.Cliente, jids []string) (map[string]account.Person, error) {
+func (r Reader) people(ctx context.Context, c ownership.Cliente, jids []string) (map[string]account.NamedPerson, error) {
 	var phones, lids []string
 	for _, jid := range jids {
 		if phone, ok := strings.CutSuffix(jid, address.PhoneSuffix); ok {
@@ -87,7 +87,7 @@ func (r Reader) people(ctx context.Context, c ownership.Cliente, jids []string) 
 		return nil, nil
 	}
 	list, err := r.Log.People(ctx, c, phones, lids)
-	people := make(map[string]account.Person, len(list))
+	people := make(map[string]account.NamedPerson, len(list))
 	for i, p := range list {
 		if i < len(phones) {
 			people[p.Phone+address.PhoneSuffix] = p
@@ -99,7 +99,7 @@ func (r Reader) people(ctx context.Context, c ownership.Cliente, jids []string) 
 }
 
 // otherAddress returns the JID of a person that isn't jid, or "" if the account knows only one.
-func otherAddress(jid string, p account.Person) string {
+func otherAddress(jid string, p account.NamedPerson) string {
 	switch {
 	case p.Phone == "" || p.LID == "":
 		return ""

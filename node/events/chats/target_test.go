@@ -68,7 +68,7 @@ func TestOnlyTheAuthorDeletesAMessageInAdvance(t *testing.T) {
 }
 
 func TestChangesFindTheirMessageUnderTheOtherAddress(t *testing.T) {
-	l := &fakeLog{people: []account.Person{{Phone: "111", LID: "1@lid"}}}
+	l := &fakeLog{people: []account.NamedPerson{{Person: address.Person{Phone: "111", LID: "1@lid"}}}}
 	l.put("message", from("A", "111", "", nil))
 	l.put("message", from("B", "", "1@lid", nil))
 	l.put("message.edited", from("E1", "", "1@lid", about("A", "text", "new")))

@@ -17,7 +17,7 @@ const maxUnread = 2000
 type thread struct {
 	account.IndexedChat                      // the address at which the chat is listed
 	other               *account.IndexedChat // a person's other address, or nil if it has no messages
-	person              account.Person       // zero for a group
+	person              account.NamedPerson  // zero for a group
 	unread              int
 }
 

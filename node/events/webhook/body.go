@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"encoding/json"
 
+	"go.mau.fi/util/ptr"
+
 	"session-manager/node/account"
 	"session-manager/node/events"
+	"session-manager/node/message"
 	"session-manager/node/ownership"
 	"session-manager/node/payload"
 )
@@ -74,16 +77,9 @@ func hubText(e *account.Event) (body hubBody, ok bool) {
 	if e.Name != "message" {
 		return hubBody{}, false
 	}
-	var q struct {
-		From    string  `json:"from"`
-		Phone   string  `json:"phone"`
-		Type    string  `json:"type"`
-		Text    *string `json:"text"`
-		Caption *string `json:"caption"`
-		IsGroup bool    `json:"is_group"`
-		History bool    `json:"history"`
-	}
-	if json.Unmarshal(e.Payload, &q) != nil || !payload.HasTextFallback(q.Type) || q.IsGroup || q.History {
+
+	q := message.Parse(*e)
+	if !payload.HasTextFallback(q.Type) || q.Group || q.History {
 		return hubBody{}, false
 	}
 	if q.Type == "product" { // a question about a product comes with the product's picture
@@ -92,5 +88,5 @@ func hubText(e *account.Event) (body hubBody, ok bool) {
 	if q.Text == nil {
 		return hubBody{}, false
 	}
-	return hubBody{From: cmp.Or(q.Phone, q.From), Message: *q.Text}, true
+	return hubBody{From: cmp.Or(ptr.Val(q.Phone), q.From), Message: *q.Text}, true
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/message"
 	"session-manager/node/payload"
 )
 
@@ -28,7 +29,7 @@ type openBurst struct {
 func (l *logLane) collect(h *hook, e *account.Event, s *subject) bool {
 	deliveries := l.queue.deliveryLane(h.ID)
 	for _, d := range slices.Backward(deliveries.inChat(s.chatHash())) {
-		if d.State != account.DeliveryCollecting || !d.burst.sender.isSameSender(s) {
+		if d.State != account.DeliveryCollecting || !d.burst.sender.author().Is(s.author()) {
 			continue
 		}
 		if len(d.Events) == maxBurstMessages || d.burst.bytes+eventSize(e) > maxBatchBytes {
@@ -95,8 +96,7 @@ func joinMessages(d *account.Delivery, messages []account.Event, displayTexts []
 	var p burstPayload
 	var texts []string
 	for i, e := range messages {
-		var m payload.Message
-		_ = json.Unmarshal(e.Payload, &m) // the message is passed on whole anyway
+		m := message.Parse(e)
 		p = burstPayload{Chat: m.Chat, From: m.From, Person: m.Person, Name: m.Name, IsGroup: m.Group, Messages: p.Messages}
 		p.Messages = append(p.Messages, payload.WithDisplayText(e.Payload, displayTexts[i]))
 		for _, text := range []*string{m.Text, m.Caption} {

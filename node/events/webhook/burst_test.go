@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
@@ -33,7 +34,7 @@ func (o *ownedAccount) write(person, text string, more ...fields) {
 }
 
 func (o *ownedAccount) writeAt(at time.Time, person, text string, more ...fields) {
-	p := fields{"chat": person, "from": person, "from_me": false, "text": text}
+	p := fields{"chat": person, "from": address.Phone(person), "from_me": false, "text": text}
 	for _, m := range more {
 		maps.Copy(p, m)
 	}

@@ -57,10 +57,7 @@ func (s *subject) chatHash() int64 {
 	return int64(binary.BigEndian.Uint64(sum[:]))
 }
 
-// isSameSender reports whether two messages come from the same person. One of them may lack an address.
-func (s *subject) isSameSender(other *subject) bool {
-	return s.From == other.From || s.LID != "" && s.LID == other.LID
-}
+func (s *subject) author() address.Person { return address.PersonAt(s.From, s.LID) }
 
 // ignores reports whether the webhook's settings exclude the event.
 func (h *hook) ignores(e *account.Event) bool {

@@ -3,10 +3,11 @@ package chatindex
 import (
 	"context"
 	_ "embed"
-	"encoding/json"
+
+	"go.mau.fi/util/ptr"
 
 	"session-manager/node/account"
-	"session-manager/node/address"
+	"session-manager/node/message"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 )
@@ -51,32 +52,20 @@ func EntryOf(event string, payload []byte) *Entry {
 	if !ok {
 		return nil
 	}
-	var p struct {
-		ID       string         `json:"id"`
-		Chat     string         `json:"chat"`
-		FromMe   bool           `json:"from_me"`
-		Phone    string         `json:"phone"`
-		LID      string         `json:"lid"`
-		History  bool           `json:"history"`
-		Origin   account.Origin `json:"origin"`
-		RefersTo struct {
-			ID string `json:"id"`
-		} `json:"refers_to"`
-		Broadcast bool `json:"broadcast"`
-	}
-	if json.Unmarshal(payload, &p) != nil || p.Chat == "" {
+
+	p := message.Parse(account.Event{Payload: payload})
+	if p.Chat == "" {
 		return nil
 	}
 	if kind > Outgoing && kind != Call {
-		if p.ID = p.RefersTo.ID; p.ID == "" {
+		if p.ID = ptr.Val(p.RefersTo).ID; p.ID == "" {
 			return nil
 		}
 	}
-	p.Chat = address.InEvent(p.Chat, p.Phone, p.LID).IndexKey()
 
 	isAnswer := (kind == Outgoing || p.FromMe) && !p.Broadcast && !p.Origin.IsUnattended()
 	return &Entry{
-		Chat: database.SafeKey(p.Chat), MessageID: database.SafeKey(p.ID), Kind: kind, Imported: p.History,
+		Chat: database.SafeKey(p.Addresses().IndexKey()), MessageID: database.SafeKey(p.ID), Kind: kind, Imported: p.History,
 		Seen: isAnswer || p.History && kind == Incoming,
 	}
 }

@@ -1,10 +1,8 @@
 package chatindex
 
 import (
-	"cmp"
 	"context"
 	_ "embed"
-	"encoding/json"
 	"slices"
 	"time"
 
@@ -12,6 +10,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/address"
+	"session-manager/node/message"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 )
@@ -133,32 +132,29 @@ func (w *Writer) UnreadMessages(ctx context.Context, chat address.Chat) ([]accou
 		}
 		all = append(all, found...)
 	}
-	slices.SortFunc(all, func(a, b unreadRow) int {
-		return cmp.Or(cmp.Compare(a.position, b.position), cmp.Compare(a.sequence, b.sequence))
-	})
+	slices.SortFunc(all, func(a, b unreadRow) int { return a.Compare(b.Place) })
 	var unread []account.UnreadMessage
 	for _, row := range all[max(0, len(all)-maxReceipts):] {
 		if row.ID != "" { // deleting a person's data may have emptied the payload
-			unread = append(unread, account.UnreadMessage{ID: row.ID, From: row.From})
+			unread = append(unread, row.UnreadMessage)
 		}
 	}
 	return unread, nil
 }
 
-// unreadRow is a row of unread_messages.sql, with the fields of its payload that a receipt needs.
+// unreadRow is a row of unread_messages.sql.
 type unreadRow struct {
-	position, sequence int64
-	ID                 string `json:"id"`
-	From               string `json:"from"`
+	account.Place
+	account.UnreadMessage
 }
 
-func scanUnread(row dbutil.Scannable) (m unreadRow, err error) {
-	var payload []byte
-	if err := row.Scan(&m.position, &m.sequence, &payload); err != nil {
-		return m, err
-	}
-	_ = json.Unmarshal(payload, &m) // the caller skips a message without an ID
-	return m, nil
+func scanUnread(row dbutil.Scannable) (r unreadRow, err error) {
+	var e account.Event
+	err = row.Scan(&r.Position, &r.Sequence, &e.Payload)
+
+	m := message.Parse(e)
+	r.UnreadMessage = account.UnreadMessage{ID: m.ID, From: m.From}
+	return r, err
 }
 
 // safeKeys returns texts in the form in which the index stores them.

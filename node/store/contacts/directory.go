@@ -182,7 +182,7 @@ func userOf(address string) string {
 
 // People returns what an account knows about the people with these phone numbers (digits) and LIDs (JIDs), in that
 // order.
-func (d *Directory) People(ctx context.Context, c ownership.Cliente, phones, lids []string) ([]account.Person, error) {
+func (d *Directory) People(ctx context.Context, c ownership.Cliente, phones, lids []string) ([]account.NamedPerson, error) {
 	device, err := d.DeviceJID(ctx, c)
 	if err != nil {
 		return nil, d.db.WrapError(err)
@@ -192,13 +192,13 @@ func (d *Directory) People(ctx context.Context, c ownership.Cliente, phones, lid
 		return nil, err
 	}
 
-	people := make([]account.Person, 0, len(phones)+len(lids))
+	people := make([]account.NamedPerson, 0, len(phones)+len(lids))
 	for _, phone := range phones {
-		people = append(people, account.Person{Phone: phone, LID: other[phone+address.PhoneSuffix]})
+		people = append(people, account.NamedPerson{Person: address.Person{Phone: phone, LID: other[phone+address.PhoneSuffix]}})
 	}
 	for _, lid := range lids {
 		phone, _, _ := strings.Cut(other[lid], "@")
-		people = append(people, account.Person{Phone: phone, LID: lid})
+		people = append(people, account.NamedPerson{Person: address.Person{Phone: phone, LID: lid}})
 	}
 	jids := make([]string, 0, 2*len(people))
 	for _, p := range people {

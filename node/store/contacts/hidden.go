@@ -20,7 +20,7 @@ func (d *Directory) MayBeHidden(ctx context.Context, c ownership.Cliente, people
 		if err != nil {
 			return false, err
 		}
-		if slices.ContainsFunc(known, func(p Person) bool { return p.Phone != "" && p.LID == "" }) {
+		if slices.ContainsFunc(known, func(p Match) bool { return p.Phone != "" && p.LID == "" }) {
 			return d.hasHiddenChat(ctx, c)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"strings"
 
-	"session-manager/node/account"
 	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
@@ -38,7 +37,7 @@ const (
 // otherwise the previous result's next. next is "" after the last page.
 func (d *Directory) Pairs(
 	ctx context.Context, c ownership.Cliente, from string, limit int,
-) (list []account.PersonID, next string, err error) {
+) (list []address.Person, next string, err error) {
 	after, inLegacy := strings.CutPrefix(from, afterPhone)
 	if !inLegacy {
 		list, err = d.people(ctx, disclosedPairsSQL, int64(c), strings.TrimPrefix(from, afterLID), limit)
@@ -61,7 +60,7 @@ func (d *Directory) Pairs(
 	return list, next, err
 }
 
-func lastOf(list []account.PersonID) (last account.PersonID) {
+func lastOf(list []address.Person) (last address.Person) {
 	if len(list) > 0 {
 		last = list[len(list)-1]
 	}
@@ -70,21 +69,21 @@ func lastOf(list []account.PersonID) (last account.PersonID) {
 }
 
 // Pair returns the phone number and the LID of a person. ok is false unless the account knows that they belong together.
-func (d *Directory) Pair(ctx context.Context, c ownership.Cliente, chat address.Chat) (_ account.PersonID, ok bool, err error) {
+func (d *Directory) Pair(ctx context.Context, c ownership.Cliente, chat address.Chat) (_ address.Person, ok bool, err error) {
 	pairs, err := d.KnownPairs(ctx, c, chat)
 	lid, phone := likeliest(chat, pairs)
 	if pairs[address.LID(lid)] == "" {
-		return account.PersonID{}, false, err
+		return address.Person{}, false, err
 	}
-	return account.PersonID{Phone: phone, LID: address.LID(lid)}, true, err
+	return address.Person{Phone: phone, LID: address.LID(lid)}, true, err
 }
 
 // people runs a query whose rows are a LID and a phone number.
-func (d *Directory) people(ctx context.Context, query string, args ...any) ([]account.PersonID, error) {
+func (d *Directory) people(ctx context.Context, query string, args ...any) ([]address.Person, error) {
 	rows, err := d.queryPairs(ctx, query, args...)
-	list := make([]account.PersonID, len(rows))
+	list := make([]address.Person, len(rows))
 	for i, row := range rows {
-		list[i] = account.PersonID{LID: row[0] + address.LIDSuffix, Phone: row[1]}
+		list[i] = address.Person{LID: row[0] + address.LIDSuffix, Phone: row[1]}
 	}
 	return list, err
 }
@@ -92,7 +91,7 @@ func (d *Directory) people(ctx context.Context, query string, args ...any) ([]ac
 // ScanPairs calls visit with all pairs that an account knows, at most limit at a time. device is the JID of the account's
 // device, which need not be assigned to the account any more. A page may be empty.
 func (d *Directory) ScanPairs(
-	ctx context.Context, c ownership.Cliente, device string, limit int, visit func([]account.PersonID) error,
+	ctx context.Context, c ownership.Cliente, device string, limit int, visit func([]address.Person) error,
 ) error {
 	for after := ""; ; {
 		disclosed, err := d.people(ctx, disclosedPairsSQL, int64(c), after, limit)

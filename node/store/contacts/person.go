@@ -10,8 +10,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Person holds the addresses of one person.
-type Person struct {
+// Match holds all addresses that may belong to the person whom a caller has named.
+type Match struct {
 	// Phone, OtherPhone and LID are the digits to store. Each is "" if it is unknown. OtherPhone is the other national form of
 	// Phone. It is worth storing because a later lookup by LID yields only the form that WhatsApp knows, which may be either one.
 	Phone, OtherPhone, LID string
@@ -20,14 +20,14 @@ type Person struct {
 }
 
 // Identify returns the person in a chat, who is empty for a group. It adds only pairs that the account knows.
-func (d *Directory) Identify(ctx context.Context, c ownership.Cliente, jids address.Chat) (Person, error) {
+func (d *Directory) Identify(ctx context.Context, c ownership.Cliente, jids address.Chat) (Match, error) {
 	people, err := d.IdentifyAll(ctx, c, []address.Chat{jids})
 	return people[0], err
 }
 
 // IdentifyAll is like Identify for several chats. The result has an element for each, even after an error.
-func (d *Directory) IdentifyAll(ctx context.Context, c ownership.Cliente, chats []address.Chat) ([]Person, error) {
-	people := make([]Person, len(chats))
+func (d *Directory) IdentifyAll(ctx context.Context, c ownership.Cliente, chats []address.Chat) ([]Match, error) {
+	people := make([]Match, len(chats))
 	var jids []string
 	for i, chat := range chats {
 		people[i].Chat = address.Of(exslices.CastFunc(chat, PlainJID)...)
@@ -45,7 +45,7 @@ func (d *Directory) IdentifyAll(ctx context.Context, c ownership.Cliente, chats 
 }
 
 // Likeliest returns the addresses under which to store something about the person or group.
-func (p *Person) Likeliest() address.Chat {
+func (p *Match) Likeliest() address.Chat {
 	if p.IsEmpty() {
 		return p.Chat
 	}
@@ -53,7 +53,7 @@ func (p *Person) Likeliest() address.Chat {
 }
 
 // IsEmpty reports whether the person has no address.
-func (p *Person) IsEmpty() bool { return p.Phone == "" && p.LID == "" }
+func (p *Match) IsEmpty() bool { return p.Phone == "" && p.LID == "" }
 
 // likeliest chooses among the given addresses and their known pairs. A LID is unambiguous, so it decides if there is one. Otherwise
 // the national form that has a pair is the one that WhatsApp knows.

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"session-manager/node/account"
 	"session-manager/node/address"
 	"session-manager/node/importexport"
 	"session-manager/node/store/device"
@@ -104,7 +103,7 @@ func (t *transfer) readPage(ctx context.Context, table importexport.Table, query
 // readPairs reads the pairs of LID and phone number that the account knows. The whole shared table would disclose other
 // accounts' contacts.
 func (ex *Exporter) readPairs(ctx context.Context, m importexport.Move, t importexport.Table, put func(importexport.Rows) error) error {
-	putPeople := func(people []account.PersonID) error {
+	putPeople := func(people []address.Person) error {
 		rows := importexport.Rows{Table: t.Name, Columns: t.Columns}
 		for _, person := range people {
 			rows.Values = append(rows.Values, []any{strings.TrimSuffix(person.LID, address.LIDSuffix), person.Phone})

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/store/storetest"
 )
 
@@ -47,16 +48,16 @@ func TestPeopleHidesNumbersKnownToOtherAccounts(t *testing.T) {
 		if _, _, err := uninformed.Contacts.PutPushName(ctx, lid, "anita"); err != nil {
 			t.Fatal(err)
 		}
-		stranger := account.Person{LID: storetest.LID(2).String()}
+		stranger := account.NamedPerson{Person: address.Person{LID: storetest.LID(2).String()}}
 		for _, c := range []struct {
 			phones, lids         []string
-			informed, uninformed []account.Person
+			informed, uninformed []account.NamedPerson
 		}{
-			{nil, []string{lid.String(), stranger.LID}, []account.Person{{Phone: pn.User, LID: lid.String(), Name: "Ana Roja"}, stranger},
-				[]account.Person{{LID: lid.String(), Name: "anita", PushName: "anita"}, stranger}},
-			{[]string{pn.User, "12345"}, nil, []account.Person{{Phone: pn.User, LID: lid.String(), Name: "Ana Roja"}, {Phone: "12345"}},
-				[]account.Person{{Phone: pn.User}, {Phone: "12345"}}},
-			{nil, nil, []account.Person{}, []account.Person{}},
+			{nil, []string{lid.String(), stranger.LID}, []account.NamedPerson{{Person: address.Person{Phone: pn.User, LID: lid.String()}, Name: "Ana Roja"}, stranger},
+				[]account.NamedPerson{{Person: address.Person{LID: lid.String()}, Name: "anita", PushName: "anita"}, stranger}},
+			{[]string{pn.User, "12345"}, nil, []account.NamedPerson{{Person: address.Person{Phone: pn.User, LID: lid.String()}, Name: "Ana Roja"}, {Person: address.Person{Phone: "12345"}}},
+				[]account.NamedPerson{{Person: address.Person{Phone: pn.User}}, {Person: address.Person{Phone: "12345"}}}},
+			{nil, nil, []account.NamedPerson{}, []account.NamedPerson{}},
 		} {
 			if got, err := s.Contacts.People(ctx, 51, c.phones, c.lids); err != nil || !slices.Equal(got, c.informed) {
 				t.Errorf("the account that knows the number got %+v, %v", got, err)

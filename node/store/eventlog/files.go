@@ -3,12 +3,12 @@ package eventlog
 import (
 	"context"
 	_ "embed"
-	"encoding/json"
 	"slices"
 
 	"go.mau.fi/util/dbutil"
 
 	"session-manager/node/account"
+	"session-manager/node/message"
 	"session-manager/node/ownership"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
@@ -127,22 +127,14 @@ func (s *Store) files(ctx context.Context, c ownership.Cliente, id string, peopl
 	return list, nil
 }
 
-func isBroadcastCopy(e account.Event) bool {
-	var p struct {
-		Broadcast bool `json:"broadcast"`
-	}
-	return json.Unmarshal(e.Payload, &p) == nil && p.Broadcast
-}
+func isBroadcastCopy(e account.Event) bool { return message.Parse(e).Broadcast }
 
 // ownMessageWithoutFile returns a record without content if the account has sent a message with this ID. That message takes precedence
 // over received files, even though it has no file.
 func (s *Store) ownMessageWithoutFile(ctx context.Context, c ownership.Cliente, id string) ([]account.FileRecord, error) {
 	sent, err := s.readMessages(ctx, messagesSQL, int64(c), []string{SentIdentity(id)})
-	var p struct {
-		Chat string `json:"chat"`
-	}
-	if err != nil || len(sent) == 0 || json.Unmarshal(sent[0].Payload, &p) != nil {
+	if err != nil || len(sent) == 0 {
 		return nil, err
 	}
-	return []account.FileRecord{{MessageID: id, Chat: contacts.PlainJID(p.Chat), Mine: true}}, nil
+	return []account.FileRecord{{MessageID: id, Chat: contacts.PlainJID(message.Parse(sent[0]).Chat), Mine: true}}, nil
 }

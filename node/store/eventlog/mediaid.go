@@ -1,12 +1,13 @@
 package eventlog
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 
 	"session-manager/node/account"
 	"session-manager/node/cloudapi"
+	"session-manager/node/message"
 	"session-manager/node/store/fence"
 )
 
@@ -20,16 +21,12 @@ func (s *Store) ResolveMediaID(ctx context.Context, m cloudapi.MediaID) (ref acc
 		return account.FileRef{MessageID: m.String(), Upload: true}, nil
 	}
 	list, err := s.EventsAt(ctx, m.Cliente, []int64{m.Number})
-	if err != nil {
-		return ref, err
+	if err != nil || len(list) == 0 {
+		return ref, cmp.Or(err, account.ErrNoFile)
 	}
-	var p struct {
-		ID    string          `json:"id"`
-		Chat  string          `json:"chat"`
-		From  string          `json:"from"`
-		Media json.RawMessage `json:"media"`
-	}
-	if len(list) == 0 || json.Unmarshal(list[0].Payload, &p) != nil || p.ID == "" || len(p.Media) == 0 || string(p.Media) == "null" {
+
+	p := message.Parse(list[0])
+	if p.ID == "" || p.Media == nil {
 		return ref, account.ErrNoFile
 	}
 	return account.FileRef{MessageID: p.ID, Sender: p.From, Chat: p.Chat}, nil

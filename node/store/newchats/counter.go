@@ -98,7 +98,7 @@ func (n *Counter) DeleteNewChat(ctx context.Context, jids address.Chat) error {
 
 // take deletes a person's rows and returns them. The account's rows stay locked until the end of the caller's transaction, if there is
 // one, so that concurrent calls under different addresses don't add a row each.
-func (n *Counter) take(ctx context.Context, jids address.Chat) (p contacts.Person, deleted []chat, err error) {
+func (n *Counter) take(ctx context.Context, jids address.Chat) (p contacts.Match, deleted []chat, err error) {
 	db, cliente := n.guard.DB, n.guard.Hold.Cliente()
 	err = n.guard.Transact(ctx, func(ctx context.Context) (err error) {
 		if err := settings.Lock(ctx, db, cliente); err != nil {
@@ -119,7 +119,7 @@ func (n *Counter) take(ctx context.Context, jids address.Chat) (p contacts.Perso
 }
 
 // find returns the person with these addresses, and the rows that match any address of theirs.
-func (n *Counter) find(ctx context.Context, jids address.Chat) (contacts.Person, []chat, error) {
+func (n *Counter) find(ctx context.Context, jids address.Chat) (contacts.Match, []chat, error) {
 	p, err := n.contacts.Identify(ctx, n.guard.Hold.Cliente(), jids)
 	if err != nil || p.IsEmpty() {
 		return p, nil, err

@@ -41,7 +41,7 @@ func merge(added entry, stored []entry) (merged entry, replaced []entry) {
 }
 
 // matches reports whether the entry has one of a person's addresses, as matchesSQL does.
-func (e *entry) matches(p *contacts.Person) bool {
+func (e *entry) matches(p *contacts.Match) bool {
 	return slices.ContainsFunc(p.Chat, func(jid string) bool {
 		user := address.User(jid)
 		return (user == e.Phone || user == e.otherPhone) && address.IsPhone(jid) || user == e.LID && address.IsLID(jid)

@@ -47,7 +47,7 @@ func (l *List) OptOut(ctx context.Context, jids address.Chat) (_ account.OptOut,
 func (l *List) PutOptOut(ctx context.Context, jids address.Chat, source account.OptOutSource) (account.OptOut, error) {
 	l.settings.MarkOptOuts() // before the write, which may commit even if it returns an error
 	var merged entry
-	err := l.change(ctx, jids, func(p contacts.Person, stored []entry) (put *entry, deleted []entry) {
+	err := l.change(ctx, jids, func(p contacts.Match, stored []entry) (put *entry, deleted []entry) {
 		if p.IsEmpty() {
 			return nil, nil
 		}
@@ -102,7 +102,7 @@ func (l *List) KeepAddresses(ctx context.Context, jids address.Chat) error {
 	if !l.settings.MayHaveOptOuts() {
 		return nil
 	}
-	return l.change(ctx, jids, func(p contacts.Person, stored []entry) (put *entry, deleted []entry) {
+	return l.change(ctx, jids, func(p contacts.Match, stored []entry) (put *entry, deleted []entry) {
 		if len(stored) == 0 {
 			return nil, nil
 		}
@@ -113,16 +113,16 @@ func (l *List) KeepAddresses(ctx context.Context, jids address.Chat) error {
 
 // DeleteOptOut deletes all entries that match a person.
 func (l *List) DeleteOptOut(ctx context.Context, jids address.Chat) error {
-	return l.change(ctx, jids, func(_ contacts.Person, stored []entry) (put *entry, deleted []entry) { return nil, stored })
+	return l.change(ctx, jids, func(_ contacts.Match, stored []entry) (put *entry, deleted []entry) { return nil, stored })
 }
 
-func newEntry(p contacts.Person, source account.OptOutSource, at time.Time) entry {
+func newEntry(p contacts.Match, source account.OptOutSource, at time.Time) entry {
 	return entry{OptOut: account.OptOut{Phone: p.Phone, LID: p.LID, Source: source, CreatedAt: at}, otherPhone: p.OtherPhone}
 }
 
 // change reads a person's entries while the list is locked, deletes those that decide returns, and stores put unless it is nil. decide
 // may be called more than once.
-func (l *List) change(ctx context.Context, jids address.Chat, decide func(contacts.Person, []entry) (put *entry, deleted []entry)) error {
+func (l *List) change(ctx context.Context, jids address.Chat, decide func(contacts.Match, []entry) (put *entry, deleted []entry)) error {
 	db, c := l.guard.DB, l.guard.Hold.Cliente()
 	return l.guard.Transact(ctx, func(ctx context.Context) error {
 		if err := settings.Lock(ctx, db, c); err != nil {

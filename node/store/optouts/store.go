@@ -93,7 +93,7 @@ func (s *Store) Entries(ctx context.Context, c ownership.Cliente, addresses []ad
 }
 
 // firstMatch returns the first of the entries that matches a person, or nil.
-func firstMatch(entries []entry, p *contacts.Person) *entry {
+func firstMatch(entries []entry, p *contacts.Match) *entry {
 	for i := range entries {
 		if entries[i].matches(p) {
 			return &entries[i]
@@ -103,13 +103,13 @@ func firstMatch(entries []entry, p *contacts.Person) *entry {
 }
 
 // find returns the person with these addresses, and the entries that match any address of theirs, oldest first.
-func (s *Store) find(ctx context.Context, c ownership.Cliente, jids address.Chat) (contacts.Person, []entry, error) {
+func (s *Store) find(ctx context.Context, c ownership.Cliente, jids address.Chat) (contacts.Match, []entry, error) {
 	people, entries, err := s.findAll(ctx, c, []address.Chat{jids})
 	return people[0], entries, err
 }
 
 // findAll is like find for several people, and returns their entries in one list.
-func (s *Store) findAll(ctx context.Context, c ownership.Cliente, addresses []address.Chat) ([]contacts.Person, []entry, error) {
+func (s *Store) findAll(ctx context.Context, c ownership.Cliente, addresses []address.Chat) ([]contacts.Match, []entry, error) {
 	people, err := s.contacts.IdentifyAll(ctx, c, addresses)
 	var phones, lids []string
 	for _, p := range people {

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"go.mau.fi/util/dbutil"
-	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
 	"session-manager/node/address"
@@ -18,11 +17,6 @@ import (
 	"session-manager/node/store/schema"
 )
 
-// person holds both addresses of a person. An unknown address is the zero JID.
-type person struct{ lid, pn types.JID }
-
-func (p person) jids() address.Chat { return address.Of(p.lid.String(), p.pn.String()) }
-
 // ErasePerson deletes the messages, files, names and other data of a person, and removes the person from events about
 // others. jids are the addresses that the caller may mean: the first one with a known pair is used, or else the first.
 // onFile is called with the protobuf of each deleted message, or part of one, that may have a file.
@@ -32,9 +26,9 @@ func (p person) jids() address.Chat { return address.Of(p.lid.String(), p.pn.Str
 // Each transaction deletes one batch, so a long log doesn't block other writers. After an interruption, another call
 // deletes the rest. Eraser.Run then wipes a SQLite file in the background.
 func (a *Account) ErasePerson(ctx context.Context, jids address.Chat, onFile func(message []byte)) error {
-	p, err := fence.Read(ctx, a.guard, func(ctx context.Context) (person, error) {
+	p, err := fence.Read(ctx, a.guard, func(ctx context.Context) (address.Person, error) {
 		known, err := a.eraser.contacts.Identify(ctx, a.guard.Hold.Cliente(), jids)
-		return personOf(known), err
+		return address.PersonAt(known.Likeliest()...), err
 	})
 	if err != nil {
 		return err
@@ -46,21 +40,21 @@ func (a *Account) ErasePerson(ctx context.Context, jids address.Chat, onFile fun
 		return err
 	}
 
-	if err := a.parts.OptOuts.KeepAddresses(ctx, p.jids()); err != nil {
+	if err := a.parts.OptOuts.KeepAddresses(ctx, p.Chat()); err != nil {
 		return err
 	}
-	all := address.Of(slices.Concat(jids, p.jids())...).WithForms()
-	otherForm := numberform.Other(p.pn.User)
+	all := address.Of(slices.Concat(jids, p.Chat())...).WithForms()
+	otherForm := numberform.Other(p.Phone)
 	if err := a.parts.Outbox.EraseChats(ctx, all); err != nil { // before the events, because an item that fails adds one
 		return err
 	}
 
-	redacted := redact.NewPerson(p.pn.User, p.lid.User)
+	redacted := redact.New(p.Phone, address.User(p.LID))
 	if err := a.eraseEventsOf(ctx, redacted, allEvents, onFile); err != nil {
 		return err
 	}
 	if otherForm != "" {
-		if err := a.eraseEventsOf(ctx, redact.NewPerson(otherForm, ""), eventsOfEitherForm, onFile); err != nil {
+		if err := a.eraseEventsOf(ctx, redact.New(otherForm, ""), eventsOfEitherForm, onFile); err != nil {
 			return err
 		}
 	}
@@ -71,7 +65,7 @@ func (a *Account) ErasePerson(ctx context.Context, jids address.Chat, onFile fun
 	if err := a.keepTimer(ctx, p); err != nil {
 		return err
 	}
-	if err := a.eraseRowsOf(ctx, device, p.lid.String(), p.pn.String()); err != nil {
+	if err := a.eraseRowsOf(ctx, device, p.LID, address.Phone(p.Phone)); err != nil {
 		return err
 	}
 	if err := a.eraseCopiesWith(ctx, device, redacted.Digits()); err != nil {
@@ -95,7 +89,7 @@ func (a *Account) ErasePerson(ctx context.Context, jids address.Chat, onFile fun
 // empty. A form with a LID of its own is another person's.
 func (a *Account) eraseOtherForm(ctx context.Context, device, jid string) error {
 	c := a.guard.Hold.Cliente()
-	other, err := fence.Read(ctx, a.guard, func(ctx context.Context) (contacts.Person, error) {
+	other, err := fence.Read(ctx, a.guard, func(ctx context.Context) (contacts.Match, error) {
 		return a.eraser.contacts.Identify(ctx, c, address.Of(jid))
 	})
 	if err != nil || other.IsEmpty() || other.LID != "" {
@@ -107,12 +101,12 @@ func (a *Account) eraseOtherForm(ctx context.Context, device, jid string) error 
 }
 
 // erasePairOf deletes the person's pair of addresses. It comes last, because a repeated call needs the pair to find the other data.
-func (a *Account) erasePairOf(ctx context.Context, p person) error {
-	defer a.parts.Container.EvictPerson(p.lid.String(), p.pn.String()) // a transaction that fails may still have committed
+func (a *Account) erasePairOf(ctx context.Context, p address.Person) error {
+	defer a.parts.Container.EvictPerson(p.LID, address.Phone(p.Phone)) // a transaction that fails may still have committed
 	return a.guard.Transact(ctx, func(ctx context.Context) error {
 		c := a.guard.Hold.Cliente()
 		_, err := contacts.ForgetKnown(ctx, a.guard.DB, "DELETE FROM known_numbers WHERE cliente = $1 AND (lid = $2 OR pn = $3)",
-			int64(c), p.lid.User, p.pn.User)
+			int64(c), address.User(p.LID), p.Phone)
 		if err != nil {
 			return err
 		}
@@ -121,22 +115,12 @@ func (a *Account) erasePairOf(ctx context.Context, p person) error {
 }
 
 // keepTimer stores the timer of a person's chat under their LID, so that it outlasts their number.
-func (a *Account) keepTimer(ctx context.Context, p person) error {
-	timer := a.parts.Timers.Timer(p.jids()...)
-	if timer.SetAt.IsZero() || p.lid.IsEmpty() {
+func (a *Account) keepTimer(ctx context.Context, p address.Person) error {
+	timer := a.parts.Timers.Timer(p.Chat()...)
+	if timer.SetAt.IsZero() || p.LID == "" {
 		return nil
 	}
-	return a.parts.Timers.PutTimer(ctx, p.lid.String(), timer)
-}
-
-func personOf(known contacts.Person) (p person) {
-	if known.LID != "" {
-		p.lid = types.NewJID(known.LID, types.HiddenUserServer)
-	}
-	if known.Phone != "" {
-		p.pn = types.NewJID(known.Phone, types.DefaultUserServer)
-	}
-	return p
+	return a.parts.Timers.PutTimer(ctx, p.LID, timer)
 }
 
 // eraseRowsOf erases the rows that schema.Tables selects for the person with these JIDs.
@@ -165,13 +149,13 @@ func (a *Account) eraseRowsOf(ctx context.Context, device, lid, pn string) error
 }
 
 // eraseFilesOf deletes the file records of messages from and to a person.
-func (a *Account) eraseFilesOf(ctx context.Context, p person, onFile func(message []byte)) error {
+func (a *Account) eraseFilesOf(ctx context.Context, p address.Person, onFile func(message []byte)) error {
 	for {
 		var parts [][]byte
 		err := a.guard.Transact(ctx, func(ctx context.Context) error {
 			rows, err := a.guard.DB.Query(ctx, `DELETE FROM files WHERE (cliente, id, sender) IN (SELECT cliente, id, sender FROM files
 				WHERE cliente = $1 AND (sender IN ($2, $3) OR chat IN ($2, $3)) ORDER BY cliente, id, sender LIMIT $4) RETURNING message`,
-				int64(a.guard.Hold.Cliente()), p.lid.String(), p.pn.String(), PersonBatchSize)
+				int64(a.guard.Hold.Cliente()), p.LID, address.Phone(p.Phone), PersonBatchSize)
 			parts, err = dbutil.ConvertRowFn[[]byte](dbutil.ScanSingleColumn[[]byte]).NewRowIter(rows, err).AsList()
 			return err
 		})
@@ -188,7 +172,7 @@ func (a *Account) eraseFilesOf(ctx context.Context, p person, onFile func(messag
 }
 
 // redactSubjects removes a person's numbers from the subjects of groups, as from the events that have those subjects.
-func (a *Account) redactSubjects(ctx context.Context, p redact.Person) error {
+func (a *Account) redactSubjects(ctx context.Context, p redact.Redactor) error {
 	return a.guard.Transact(ctx, func(ctx context.Context) error {
 		for _, digits := range p.Digits() {
 			if _, err := a.guard.DB.Exec(ctx, "UPDATE chats SET name = replace(name, $2, '…') WHERE cliente = $1 AND name LIKE $3",

@@ -46,7 +46,7 @@ const (
 )
 
 // eraseEventsOf deletes the events about a person, with their dead letters, and removes the person from others.
-func (a *Account) eraseEventsOf(ctx context.Context, p redact.Person, scope eventScope, onFile func(message []byte)) error {
+func (a *Account) eraseEventsOf(ctx context.Context, p redact.Redactor, scope eventScope, onFile func(message []byte)) error {
 	first, last, err := a.eraser.events.SequenceRange(ctx, a.guard.Hold.Cliente())
 	if err != nil {
 		return a.guard.Fail(ctx, err)
@@ -72,7 +72,7 @@ func (a *Account) eraseEventsOf(ctx context.Context, p redact.Person, scope even
 	return nil
 }
 
-func (a *Account) eventsOf(ctx context.Context, p redact.Person, scope eventScope, after, upTo int64) ([]account.Event, error) {
+func (a *Account) eventsOf(ctx context.Context, p redact.Redactor, scope eventScope, after, upTo int64) ([]account.Event, error) {
 	digits := p.Digits()
 	return fence.Read(ctx, a.guard, func(ctx context.Context) ([]account.Event, error) {
 		rows, err := a.guard.DB.Query(ctx, eventsOfSQL, int64(a.guard.Hold.Cliente()), after, upTo,
@@ -85,7 +85,7 @@ func (a *Account) eventsOf(ctx context.Context, p redact.Person, scope eventScop
 }
 
 // redactEvents deletes those of the found events that are about a person, and removes the person from the others.
-func (a *Account) redactEvents(ctx context.Context, p redact.Person, found []account.Event, onFile func(message []byte)) error {
+func (a *Account) redactEvents(ctx context.Context, p redact.Redactor, found []account.Event, onFile func(message []byte)) error {
 	var toDelete []int64
 	changed := make(map[int64]account.Event)
 	for _, e := range found {

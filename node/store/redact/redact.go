@@ -16,15 +16,15 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// Person matches one person by phone number and LID.
-type Person struct {
+// Redactor finds and removes one person, by phone number and LID.
+type Redactor struct {
 	names  map[string]bool // the addresses as they appear in payloads
 	digits []string        // the digits of the phone number and the LID
 }
 
-// NewPerson returns the person with a phone number and a LID, both as digits. One of them may be "".
-func NewPerson(phone, lid string) Person {
-	p := Person{names: make(map[string]bool)}
+// New returns the person with a phone number and a LID, both as digits. One of them may be "".
+func New(phone, lid string) Redactor {
+	p := Redactor{names: make(map[string]bool)}
 	if phone != "" {
 		p.names[phone], p.names[phone+address.PhoneSuffix] = true, true
 		p.digits = append(p.digits, phone)
@@ -37,10 +37,10 @@ func NewPerson(phone, lid string) Person {
 }
 
 // Digits returns the person's phone number and LID, as far as they are known. An event without them needs no redaction.
-func (p *Person) Digits() []string { return p.digits }
+func (p *Redactor) Digits() []string { return p.digits }
 
 // AppearsIn reports whether a payload mentions the person. It decodes each text, because an escape sequence may end in a digit.
-func (p *Person) AppearsIn(payload []byte) bool {
+func (p *Redactor) AppearsIn(payload []byte) bool {
 	d := json.NewDecoder(bytes.NewReader(payload))
 	d.UseNumber()
 	for {
@@ -60,7 +60,7 @@ const placeholder = "…"
 var digitRun = regexp.MustCompile(`[0-9]+`)
 
 // redactText replaces the person's numbers, also after the dialing prefix 00, unless they are part of a longer number.
-func (p *Person) redactText(text string) string {
+func (p *Redactor) redactText(text string) string {
 	return digitRun.ReplaceAllStringFunc(text, func(number string) string {
 		if slices.Contains(p.digits, strings.TrimPrefix(number, "00")) {
 			return placeholder
@@ -71,7 +71,7 @@ func (p *Person) redactText(text string) string {
 
 // RedactEvent returns the payload of an event without the person. about is true if the event is about the person, and
 // must be deleted instead.
-func (p *Person) RedactEvent(payload []byte) (redacted []byte, about bool) {
+func (p *Redactor) RedactEvent(payload []byte) (redacted []byte, about bool) {
 	d := json.NewDecoder(bytes.NewReader(payload))
 	d.UseNumber()
 	var event map[string]any
@@ -107,7 +107,7 @@ func length(value any) int {
 var identifyingFields = []string{"chat", "from", "sender", "phone", "lid"}
 
 // redactValue removes the person from a JSON value. ok is false if nothing is left.
-func (p *Person) redactValue(value any) (redacted any, ok bool) {
+func (p *Redactor) redactValue(value any) (redacted any, ok bool) {
 	switch v := value.(type) {
 	case string:
 		return p.redactText(v), !p.names[v]
@@ -136,7 +136,7 @@ func (p *Person) redactValue(value any) (redacted any, ok bool) {
 
 // RedactMessage returns a protobuf message without the person's quoted messages, mentions and numbers. It returns nil
 // if the message cannot be parsed.
-func (p *Person) RedactMessage(message []byte) []byte {
+func (p *Redactor) RedactMessage(message []byte) []byte {
 	var m waE2E.Message
 	if proto.Unmarshal(message, &m) != nil {
 		return nil
@@ -149,7 +149,7 @@ func (p *Person) RedactMessage(message []byte) []byte {
 	return redacted
 }
 
-func (p *Person) redactProto(m protoreflect.Message) {
+func (p *Redactor) redactProto(m protoreflect.Message) {
 	if info, ok := m.Interface().(*waE2E.ContextInfo); ok && p.names[info.GetParticipant()] {
 		info.Participant, info.StanzaID, info.QuotedMessage = nil, nil, nil
 	}

@@ -15,7 +15,7 @@ const (
 )
 
 func TestRedactEvent(t *testing.T) {
-	eva := NewPerson(phone, lid)
+	eva := New(phone, lid)
 	const about = ""
 	for _, c := range []struct{ name, payload, want string }{
 		{"a message from the person",
@@ -55,7 +55,7 @@ func TestRedactEvent(t *testing.T) {
 
 // Another person's message keeps its text, but loses its quote of the redacted person.
 func TestRedactMessage(t *testing.T) {
-	eva := NewPerson(phone, "")
+	eva := New(phone, "")
 	message, err := proto.Marshal(&waE2E.Message{ImageMessage: &waE2E.ImageMessage{
 		Caption: proto.String("see +5491155550001"), MediaKey: []byte("key"),
 		ContextInfo: &waE2E.ContextInfo{
@@ -82,7 +82,7 @@ func TestRedactMessage(t *testing.T) {
 }
 
 func TestNumberIsRedactedAtAnyPositionOfAText(t *testing.T) {
-	eva := NewPerson(phone, lid)
+	eva := New(phone, lid)
 	for _, text := range []string{`call\n#`, `\t#`, `\u003c#\u003e`, `a\u0026#`, `_#_`, `tel#`, `#hs`, `# #`, `00#`} {
 		payload := []byte(`{"text":"` + strings.ReplaceAll(text, "#", phone) + `"}`)
 		if got, _ := eva.RedactEvent(payload); !eva.AppearsIn(payload) || strings.Contains(string(got), phone) {

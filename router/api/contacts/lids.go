@@ -5,7 +5,6 @@ import (
 	"regexp"
 	"strings"
 
-	"session-manager/node/account"
 	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
@@ -24,9 +23,9 @@ func (h *handler) lidRoutes() []call.Action {
 // LIDStore holds an account's mapping between phone numbers and LIDs.
 type LIDStore interface {
 	// Pair returns the first person with one of these JIDs, if the account knows both addresses.
-	Pair(ctx context.Context, c ownership.Cliente, names address.Chat) (p account.PersonID, ok bool, err error)
+	Pair(ctx context.Context, c ownership.Cliente, names address.Chat) (p address.Person, ok bool, err error)
 	// Pairs returns a page of mappings. from is "" for the first page, and otherwise the previous page's next.
-	Pairs(ctx context.Context, c ownership.Cliente, from string, limit int) (list []account.PersonID, next string, err error)
+	Pairs(ctx context.Context, c ownership.Cliente, from string, limit int) (list []address.Person, next string, err error)
 }
 
 // pairBody is the JSON form of a mapping.
@@ -35,7 +34,7 @@ type pairBody struct {
 	Phone *string `json:"phone"`
 }
 
-func pairOf(p account.PersonID) pairBody { return pairBody{rest.OrNull(p.LID), rest.OrNull(p.Phone)} }
+func pairOf(p address.Person) pairBody { return pairBody{rest.OrNull(p.LID), rest.OrNull(p.Phone)} }
 
 // isPairCursor matches the cursors of LIDStore.Pairs.
 var isPairCursor = regexp.MustCompile(`^([lp][0-9]{1,20})?$`)
@@ -48,7 +47,7 @@ func (h *handler) LIDs(ctx context.Context, req *call.Request) call.Response {
 			return req.Reject(codes.InvalidRecipient, "phone must be a number with its country code")
 		}
 		phone, _, _ := strings.Cut(names[0], "@")
-		return h.pair(ctx, req, names, account.PersonID{Phone: phone})
+		return h.pair(ctx, req, names, address.Person{Phone: phone})
 	}
 	limit, _, err := rest.Page(req, false)
 	if err != nil {
@@ -80,11 +79,11 @@ func (h *handler) LID(ctx context.Context, req *call.Request) call.Response {
 	if err != nil || !address.IsLID(names[0]) {
 		return req.Reject(codes.InvalidRecipient, "The path must end with a LID, such as /lids/123456789012345")
 	}
-	return h.pair(ctx, req, names, account.PersonID{LID: names[0]})
+	return h.pair(ctx, req, names, address.Person{LID: names[0]})
 }
 
 // pair responds with a person's mapping, or with fallback if the account doesn't know the other address.
-func (h *handler) pair(ctx context.Context, req *call.Request, names address.Chat, fallback account.PersonID) call.Response {
+func (h *handler) pair(ctx context.Context, req *call.Request, names address.Chat, fallback address.Person) call.Response {
 	return h.readStores(ctx, req, func(stores Stores) (any, error) {
 		p, ok, err := stores.LIDs.Pair(ctx, req.Cliente, names)
 		if !ok {

@@ -70,7 +70,7 @@ func (h *handler) ListContacts(ctx context.Context, req *call.Request) call.Resp
 	})
 }
 
-func jidOf(c account.KnownContact) string { return PersonOf(c.PersonID).JID }
+func jidOf(c account.KnownContact) string { return PersonOf(c.Person).JID }
 
 // contactsPage returns a page of the contacts that a request asks for, and the cursor of the next page.
 func contactsPage(

@@ -33,7 +33,7 @@ type Person struct {
 }
 
 // PersonOf returns the JSON form of a person.
-func PersonOf(p account.PersonID) Person {
+func PersonOf(p address.Person) Person {
 	b := Person{Phone: rest.OrNull(p.Phone), LID: rest.OrNull(p.LID), JID: p.LID}
 	if p.Phone != "" {
 		b.JID = p.Phone + address.PhoneSuffix

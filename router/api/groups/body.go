@@ -2,6 +2,7 @@ package groups
 
 import (
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/router/api/contacts"
 	"session-manager/router/internal/rest"
 )
@@ -40,7 +41,7 @@ func groupBodyOf(g account.Group) groupBody {
 		Community: rest.OrNull(g.Community), CreatedAt: rest.TimeOrNull(g.CreatedAt), Suspended: g.Suspended,
 		IsCommunity: g.Community == g.ID, Announcements: g.Announcements,
 	}
-	if g.Owner != (account.PersonID{}) {
+	if g.Owner != (address.Person{}) {
 		owner := contacts.PersonOf(g.Owner)
 		b.Owner = &owner
 	}
@@ -48,7 +49,7 @@ func groupBodyOf(g account.Group) groupBody {
 		b.Members = make([]memberBody, len(g.Members))
 	}
 	for i, m := range g.Members {
-		b.Members[i] = memberBody{contacts.PersonOf(m.PersonID), m.Role}
+		b.Members[i] = memberBody{contacts.PersonOf(m.Person), m.Role}
 	}
 	return b
 }

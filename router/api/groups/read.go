@@ -126,7 +126,7 @@ func (h *handler) JoinRequests(ctx context.Context, req *call.Request, s account
 	}
 	requests := make([]requestBody, len(read.Requests))
 	for i, r := range read.Requests {
-		requests[i] = requestBody{contacts.PersonOf(r.PersonID), rest.TimeOrNull(r.At)}
+		requests[i] = requestBody{contacts.PersonOf(r.Person), rest.TimeOrNull(r.At)}
 	}
 	return call.JSON(http.StatusOK, struct {
 		Requests []requestBody `json:"requests"`

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/batches"
 	"session-manager/node/ownership"
 	"session-manager/router/api"
@@ -16,7 +17,7 @@ import (
 func TestOnlyAKeyThatMayReadGetsTheRecipient(t *testing.T) {
 	item := batches.Item{
 		OutboxItem: account.OutboxItem{State: account.OutboxSent},
-		Recipient:  account.Person{Phone: "5491100000001", Name: "Ana"}, Content: account.Content{CallbackData: "7"},
+		Recipient:  account.NamedPerson{Person: address.Person{Phone: "5491100000001"}, Name: "Ana"}, Content: account.Content{CallbackData: "7"},
 	}
 	for _, canRead := range []bool{true, false} {
 		r := renderer{canRead: canRead}

@@ -50,7 +50,7 @@ type profileBody struct {
 
 func profileResponse(p account.Profile) call.Response {
 	body := profileBody{
-		Person: contacts.PersonOf(p.PersonID), Name: rest.OrNull(p.Name), About: rest.OrNull(p.About), DefaultTimer: p.DefaultTimer,
+		Person: contacts.PersonOf(p.Person), Name: rest.OrNull(p.Name), About: rest.OrNull(p.About), DefaultTimer: p.DefaultTimer,
 	}
 	if p.Picture.URL != "" {
 		body.Picture = new(contacts.PictureOf(p.Picture))

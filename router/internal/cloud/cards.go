@@ -10,7 +10,7 @@ import (
 var escapeCard = strings.NewReplacer(`\`, `\\`, ";", `\;`, ",", `\,`, "\r", "", "\n", `\n`)
 
 // contacts translates a contacts message.
-func contacts(all object, m message) {
+func contacts(all object, m sendBody) {
 	list := all.list("contacts")
 	if len(list) == 0 {
 		all.fail(metaMissingParam, "contacts is required")

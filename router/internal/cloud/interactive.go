@@ -10,7 +10,7 @@ import (
 // A reply that matches a number or a title counts as a choice.
 
 // interactive translates a message with buttons, a list or a link button.
-func interactive(all object, m message) {
+func interactive(all object, m sendBody) {
 	in := all.object("interactive")
 	kind, action := in.require("type"), in.object("action")
 	var offered string

@@ -2,12 +2,12 @@ package cloud
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 
 	"session-manager/node/account"
 	"session-manager/node/cloudapi"
 	"session-manager/node/codes"
+	"session-manager/node/message"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 )
@@ -41,14 +41,6 @@ func rejectLookup(req *call.Request, err error) call.Response {
 	return req.Reject(codes.StoreUnavailable)
 }
 
-// messagePayload holds the fields of a message event that this package needs.
-type messagePayload struct {
-	ID     string `json:"id"`
-	Chat   string `json:"chat"`
-	From   string `json:"from"`
-	FromMe bool   `json:"from_me"`
-}
-
 // Marking a message as read also marks earlier messages from the same sender in the chat, within these limits.
 const (
 	markScanLimit = 100 // earlier messages of the chat
@@ -63,15 +55,12 @@ func (h *Handler) markRead(ctx context.Context, req *call.Request, in object) ca
 		return reject(req, in.err.metaError, in.err.details)
 	}
 	e, ok, err := h.find(ctx, req.Cliente, id)
-	var m messagePayload
-	if err == nil && ok && json.Unmarshal(e.Payload, &m) == nil && !m.FromMe {
+	if m := message.Parse(e); err == nil && ok && !m.FromMe {
 		ids := []string{m.ID}
 		var before []account.Event
 		before, err = h.cfg.Log().EarlierMessages(ctx, req.Cliente, e.Sequence, markScanLimit)
-		for _, one := range before {
-			var b messagePayload
-			if one.Name == account.EventMessage && json.Unmarshal(one.Payload, &b) == nil && b.From == m.From && b.Chat == m.Chat &&
-				len(ids) < maxMarked {
+		for _, b := range message.ParseAll(before) {
+			if b.Entry.Name == account.EventMessage && b.SameAuthor(&m.Message) && b.Addresses().Is(m.Addresses()) && len(ids) < maxMarked {
 				ids = append(ids, b.ID)
 			}
 		}
@@ -85,7 +74,7 @@ func (h *Handler) markRead(ctx context.Context, req *call.Request, in object) ca
 	return reject(req, metaInvalidParam, "No received message with this message_id is in the event log; it may have expired")
 }
 
-func (h *Handler) mark(req *call.Request, m messagePayload, ids []string, typing bool) call.Response {
+func (h *Handler) mark(req *call.Request, m *message.Stored, ids []string, typing bool) call.Response {
 	chat := call.Arg{Name: "chat", Value: m.Chat}
 	resp := h.native(req, "POST /chats/{chat}/read", map[string]any{"message_ids": ids, "sender": m.From}, chat)
 	if resp.Status == 204 && typing { // phones hide the indicator automatically

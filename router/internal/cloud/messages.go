@@ -64,14 +64,14 @@ func (h *Handler) Messages(ctx context.Context, req *call.Request) call.Response
 }
 
 // compose translates a message to a native request.
-func compose(in object, input string) (route string, m message, args []call.Arg) {
+func compose(in object, input string) (route string, m sendBody, args []call.Arg) {
 	kind := cmp.Or(in.text("type"), "text")
 	if kind == "reaction" {
 		r := in.object("reaction")
 		id := cloudapi.ParseMessageID(r.require("message_id"))
-		return "POST /messages/{id}/reaction", message{"chat": recipient(input), "emoji": r.text("emoji")}, []call.Arg{{Name: "id", Value: id}}
+		return "POST /messages/{id}/reaction", sendBody{"chat": recipient(input), "emoji": r.text("emoji")}, []call.Arg{{Name: "id", Value: id}}
 	}
-	m = message{"to": recipient(input)}
+	m = sendBody{"to": recipient(input)}
 	if translate, ok := translators[kind]; ok {
 		translate(in, m)
 	} else {
@@ -104,7 +104,7 @@ func recipient(input string) string {
 }
 
 // send sends a message. Audio without a type is sent as a voice note if its format allows that.
-func (h *Handler) send(req *call.Request, route string, m message, args []call.Arg) call.Response {
+func (h *Handler) send(req *call.Request, route string, m sendBody, args []call.Arg) call.Response {
 	if m["file"] != nil {
 		req.Deadline = time.Now().Add(h.cfg.FileTimeout)
 	}

@@ -12,6 +12,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
+	"session-manager/node/payload"
 	"session-manager/router/call"
 )
 
@@ -53,7 +54,7 @@ func (n *fakeAPI) handler() *Handler {
 type fakeLog []account.Event
 
 func (l fakeLog) put(sequence int64, id, chat, from string, fromMe bool) fakeLog {
-	text, _ := json.Marshal(messagePayload{id, chat, from, fromMe})
+	text, _ := json.Marshal(payload.Message{ID: id, Chat: chat, From: from, FromMe: fromMe})
 	return append(l, account.Event{Sequence: sequence, Name: account.EventMessage, Payload: text})
 }
 
@@ -62,7 +63,7 @@ func (l fakeLog) Message(_ context.Context, _ ownership.Cliente, id, _ string) (
 		return account.Event{}, false, account.ErrIndexing
 	}
 	for _, e := range l {
-		var m messagePayload
+		var m payload.Message
 		if json.Unmarshal(e.Payload, &m); m.ID == id {
 			return e, true, nil
 		}

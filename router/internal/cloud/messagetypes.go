@@ -2,30 +2,30 @@ package cloud
 
 import "strings"
 
-// message is the body of a native send request.
-type message map[string]any
+// sendBody is the body of a native send request.
+type sendBody map[string]any
 
 // translators convert each Cloud API message type to the fields of POST /send.
-var translators = map[string]func(all object, m message){
+var translators = map[string]func(all object, m sendBody){
 	"text": text, "location": location, "contacts": contacts, "template": template, "interactive": interactive,
 	"image": file, "video": file, "document": file, "sticker": file, "audio": audio,
 }
 
-func text(all object, m message) {
+func text(all object, m sendBody) {
 	m["type"], m["message"] = "text", all.object("text").require("body")
 }
 
-func location(all object, m message) {
+func location(all object, m sendBody) {
 	in := all.object("location")
 	m["type"], m["latitude"], m["longitude"] = "location", in.degrees("latitude"), in.degrees("longitude")
 	m.copyFields(in, "name", "address")
 }
 
-func file(all object, m message) { fileOf(all, all.text("type"), m) }
+func file(all object, m sendBody) { fileOf(all, all.text("type"), m) }
 
 // audio translates an audio message. If the request has no voice flag, it leaves the type empty, and Handler.send
 // decides.
-func audio(all object, m message) {
+func audio(all object, m sendBody) {
 	fileOf(all, "audio", m)
 	if isVoice, ok := all.object("audio").flag("voice"); isVoice {
 		m["type"] = "voice"
@@ -35,7 +35,7 @@ func audio(all object, m message) {
 }
 
 // fileOf translates the file in the field named kind.
-func fileOf(of object, kind string, m message) {
+func fileOf(of object, kind string, m sendBody) {
 	in := of.object(kind)
 	link, id := in.text("link"), in.text("id")
 	switch {
@@ -55,7 +55,7 @@ func fileOf(of object, kind string, m message) {
 }
 
 // copyFields copies the named fields that are not empty.
-func (m message) copyFields(in object, names ...string) {
+func (m sendBody) copyFields(in object, names ...string) {
 	for _, name := range names {
 		if text := in.text(name); text != "" {
 			m[name] = text
@@ -67,7 +67,7 @@ func (m message) copyFields(in object, names ...string) {
 // but some clients allow nothing else after 24 hours.
 const textTemplate = "text"
 
-func template(all object, m message) {
+func template(all object, m sendBody) {
 	in := all.object("template")
 	if name := in.require("name"); name != textTemplate {
 		in.fail(metaUnknownTemplate, "Unknown template %q; the only template is %q, which takes the text as its parameter", name, textTemplate)

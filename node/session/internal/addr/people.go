@@ -89,15 +89,9 @@ func Convert(people payload.People, person types.JID, byNumber bool) types.JID {
 	return other
 }
 
-// SamePerson reports whether a and b, each a phone number or a LID, are the same person.
-func SamePerson(people payload.People, a, b types.JID) bool {
-	return Convert(people, a, false).User == Convert(people, b, false).User
-}
-
 // SameChat reports whether a chat is the one that an event names.
 func SameChat(people payload.People, chat types.JID, named string) bool {
-	other, err := types.ParseJID(named)
-	return err == nil && (chat == other || chat.Server != types.GroupServer && SamePerson(people, chat, other))
+	return chat.String() == named || OfChat(people, chat, types.EmptyJID).Has(named)
 }
 
 // IsOneOf reports whether a member of a group has one of these addresses.

@@ -15,6 +15,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/appsync"
@@ -65,7 +66,7 @@ func (s *Service) resolveChat(ctx context.Context, name string) (chat, error) {
 	}
 	known := slices.DeleteFunc([]types.JID{lid, pn}, types.JID.IsEmpty)
 	c.jid, c.addresses = known[0], addr.Strings(known)
-	c.ChatID = account.ChatID{JID: c.addresses[len(known)-1], PersonID: account.PersonID{Phone: pn.User, LID: lid.String()}}
+	c.ChatID = account.ChatID{JID: c.addresses[len(known)-1], Person: address.Person{Phone: pn.User, LID: lid.String()}}
 	return c, nil
 }
 
@@ -173,7 +174,7 @@ func (s *Service) groupByChat(ctx context.Context, entries []appsync.Entry, i in
 	byChat := make(map[account.ChatID][]appsync.Entry)
 	for _, e := range entries {
 		if jid, ok := chatAt(e.Index, i); ok {
-			id := account.ChatID{PersonID: people.PersonID(jid, types.EmptyJID)}
+			id := account.ChatID{Person: people.Identify(jid, types.EmptyJID)}
 			id.JID, _ = people.Chat(jid, types.EmptyJID)
 			byChat[id] = append(byChat[id], e)
 		}

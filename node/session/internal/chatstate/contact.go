@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 )
 
 // SaveContact adds a person to the address book, or renames them. Unlike a chat, a contact is always named by its phone number.
@@ -21,7 +22,7 @@ func (s *Service) SaveContact(ctx context.Context, c *account.SaveContact) error
 	if pn.IsEmpty() {
 		return fmt.Errorf("%w: a contact needs a phone number, and the account doesn't know the one of this LID", account.ErrInvalidRecipient)
 	}
-	c.Person = account.PersonID{Phone: pn.User, LID: lid.String()}
+	c.Person = address.Person{Phone: pn.User, LID: lid.String()}
 	index := []string{appstate.IndexContact, pn.String()}
 	return s.write(ctx, appstate.WAPatchCriticalUnblockLow, func(ctx context.Context) ([]appstate.MutationInfo, error) {
 		entries, err := s.Sync.Read(ctx, appstate.WAPatchCriticalUnblockLow, index...)

@@ -2,7 +2,6 @@ package chatstate
 
 import (
 	"context"
-	"encoding/json"
 	"time"
 
 	"go.mau.fi/whatsmeow/proto/waCommon"
@@ -10,7 +9,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
-	"session-manager/node/payload"
+	"session-manager/node/message"
 	"session-manager/node/session/internal/addr"
 )
 
@@ -51,9 +50,8 @@ func cutoffOf(messages []account.Event) (cut cutoff) {
 // messageRange returns the range up to the cutoff. Its time has a resolution of one second, so it also lists the messages of the last one.
 func (cut cutoff) messageRange(c chat, messages []account.Event) *waSyncAction.SyncActionMessageRange {
 	covered := &waSyncAction.SyncActionMessageRange{LastMessageTimestamp: &cut.unix}
-	for _, event := range messages {
-		var m payload.Message
-		if event.At.Unix() != cut.unix || event.Sequence > cut.sequence || json.Unmarshal(event.Payload, &m) != nil || m.ID == "" {
+	for _, m := range message.ParseAll(messages) {
+		if m.Entry.At.Unix() != cut.unix || m.Entry.Sequence > cut.sequence {
 			continue
 		}
 		key := &waCommon.MessageKey{RemoteJID: new(c.jid.String()), FromMe: &m.FromMe, ID: &m.ID}

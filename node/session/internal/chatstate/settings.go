@@ -2,7 +2,6 @@ package chatstate
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,8 +11,8 @@ import (
 	"go.mau.fi/whatsmeow/proto/waSyncAction"
 
 	"session-manager/node/account"
+	"session-manager/node/message"
 	"session-manager/node/ownership"
-	"session-manager/node/payload"
 	"session-manager/node/session/internal/appsync"
 )
 
@@ -187,11 +186,8 @@ func (s *Service) ClearUnreadMark(ctx context.Context, name string) error {
 // resetUnreadCount marks these messages of a chat, and all earlier ones, as read in the chat index.
 func (s *Service) resetUnreadCount(ctx context.Context, c chat, messages []account.Event) error {
 	mark := account.ReadMark{Chat: c.addresses, Silent: true}
-	for _, event := range messages {
-		var m payload.Message
-		if json.Unmarshal(event.Payload, &m) == nil {
-			mark.IDs = append(mark.IDs, m.ID)
-		}
+	for _, m := range message.ParseAll(messages) {
+		mark.IDs = append(mark.IDs, m.ID)
 	}
 	err := s.Reads.MarkRead(ctx, mark)
 	if errors.Is(err, account.ErrStoreUnavailable) {

@@ -9,7 +9,6 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
-	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/appsync"
 )
 
@@ -32,7 +31,7 @@ func (s *Service) Star(ctx context.Context, command *account.StarMessage) error 
 		return err
 	}
 	isGroup := c.jid.Server == types.GroupServer
-	if !mine && !isGroup && !addr.SamePerson(c.people, author, c.jid) {
+	if !mine && !isGroup && !c.people.Same(author, c.jid) {
 		return fmt.Errorf("%w: sender must be the account or the other person in the chat", account.ErrInvalidMessage)
 	}
 	named := c.jid // BuildStar writes "0" for the chat itself
@@ -44,7 +43,7 @@ func (s *Service) Star(ctx context.Context, command *account.StarMessage) error 
 		entries, err := s.entriesOf(ctx, c, appstate.WAPatchRegularHigh, appstate.IndexStar, command.Of.ID, digit(mine))
 		entries = slices.DeleteFunc(entries, func(e appsync.Entry) bool { // members of a group can use the same ID
 			other, ok := chatAt(e.Index, starAuthor)
-			return ok && !addr.SamePerson(c.people, other, author)
+			return ok && !c.people.Same(other, author)
 		})
 		return update(m, entries, isStarred), err
 	})

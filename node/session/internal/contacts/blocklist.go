@@ -72,7 +72,7 @@ func (s *Service) ListBlocked(ctx context.Context, c *account.ListBlocked) error
 		if jid.Server == types.HiddenUserServer && pn.Server == types.DefaultUserServer {
 			pairs = append(pairs, wastore.LIDMapping{LID: jid, PN: pn})
 		}
-		c.People = append(c.People, addr.People(ctx, client).PersonID(jid, pn))
+		c.People = append(c.People, addr.People(ctx, client).Identify(jid, pn))
 	}
 	return client.Store.LIDs.PutManyLIDMappings(ctx, pairs)
 }

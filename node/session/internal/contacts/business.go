@@ -9,6 +9,7 @@ import (
 	waBinary "go.mau.fi/whatsmeow/binary"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/session/internal/conn"
 )
 
@@ -32,7 +33,7 @@ func (s *Service) ReadBusinessProfile(ctx context.Context, c *account.ReadBusine
 	if !ok || len(profile.GetChildren()) == 0 {
 		return account.ErrNoBusinessProfile
 	}
-	c.Profile, c.Person = parseBusinessProfile(&profile), account.PersonID{Phone: p.pn.User}
+	c.Profile, c.Person = parseBusinessProfile(&profile), address.Person{Phone: p.pn.User}
 	if !p.lid.IsEmpty() {
 		c.Person.LID = p.lid.ToNonAD().String()
 	}

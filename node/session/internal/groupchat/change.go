@@ -9,13 +9,13 @@ import (
 
 // MembersQuery returns the query that adds, removes, promotes or demotes people; action is WhatsApp's name for the
 // change. byNumber reports whether the group addresses its members by phone number. Rows parses the response.
-func MembersQuery(action string, people []Person, byNumber bool) waBinary.Node {
+func MembersQuery(action string, people []Candidate, byNumber bool) waBinary.Node {
 	return waBinary.Node{Tag: action, Content: participants(people, byNumber, action == "add")}
 }
 
 // DecisionQuery returns the query that decides requests to join a group; action is "approve" or "reject". Rows parses
 // the response.
-func DecisionQuery(action string, people []Person, byNumber bool) waBinary.Node {
+func DecisionQuery(action string, people []Candidate, byNumber bool) waBinary.Node {
 	return waBinary.Node{Tag: "membership_requests_action", Content: []waBinary.Node{
 		{Tag: action, Content: participants(people, byNumber, false)},
 	}}

@@ -9,7 +9,7 @@ import (
 
 // CreateQuery returns the query that creates a group. WhatsApp responds to a retry with the same key with the existing
 // group. community is the community in which to create the group, or the zero JID. ReadCreated parses the response.
-func CreateQuery(key string, settings account.GroupSettings, people []Person, community types.JID) waBinary.Node {
+func CreateQuery(key string, settings account.GroupSettings, people []Candidate, community types.JID) waBinary.Node {
 	content := participants(people, false, true)
 	if !community.IsEmpty() {
 		content = append(content, waBinary.Node{Tag: "linked_parent", Attrs: waBinary.Attrs{"jid": community}})

@@ -16,8 +16,8 @@ import (
 // hundreds of thousands of them.
 type Group struct {
 	info    account.Group // without owner and members
-	creator person
-	members []person
+	creator member
+	members []member
 	detail  detail
 }
 
@@ -31,8 +31,8 @@ const (
 	gone                    // the account is not a member
 )
 
-// person has the addresses that WhatsApp has sent: a LID, a phone number, or both.
-type person struct {
+// member has the addresses that WhatsApp has sent: a LID, a phone number, or both.
+type member struct {
 	phone, lid uint64 // 0 if not sent
 	role       uint8  // index in roles
 }
@@ -56,12 +56,12 @@ func Read(n *waBinary.Node) Group {
 		g.detail = truncated
 	}
 	children := n.GetChildren()
-	g.members = make([]person, 0, len(children))
+	g.members = make([]member, 0, len(children))
 	for i := range children {
 		if child := &children[i]; child.Tag != "participant" {
 			g.read(child)
 		} else if child.Attrs["error"] == nil {
-			g.members = append(g.members, member(child.Attrs))
+			g.members = append(g.members, parseMember(child.Attrs))
 		}
 	}
 	g.info.Size = cmp.Or(attrs.OptionalInt("size"), len(g.members))
@@ -99,7 +99,7 @@ func (g *Group) read(child *waBinary.Node) {
 // Gone returns a placeholder for a group of which the account is not a member.
 func Gone(id string) Group { return Group{info: account.Group{ID: id}, detail: gone} }
 
-func member(attrs waBinary.Attrs) person {
+func parseMember(attrs waBinary.Attrs) member {
 	p := personOf(attrs, "jid", "phone_number", "lid")
 	role, _ := attrs["type"].(string)
 	p.role = uint8(max(0, slices.Index(roles, account.Role(role))))
@@ -107,7 +107,7 @@ func member(attrs waBinary.Attrs) person {
 }
 
 // personOf returns the person whose addresses these attributes hold.
-func personOf(attrs waBinary.Attrs, keys ...string) (p person) {
+func personOf(attrs waBinary.Attrs, keys ...string) (p member) {
 	for _, key := range keys {
 		jid, _ := attrs[key].(types.JID)
 		user, _ := strconv.ParseUint(jid.User, 10, 64)
@@ -122,7 +122,7 @@ func personOf(attrs waBinary.Attrs, keys ...string) (p person) {
 }
 
 // addresses returns the JIDs of a person. One that WhatsApp hasn't sent is the zero JID.
-func (p person) addresses() (lid, pn types.JID) {
+func (p member) addresses() (lid, pn types.JID) {
 	if p.lid != 0 {
 		lid = types.NewJID(strconv.FormatUint(p.lid, 10), types.HiddenUserServer)
 	}
@@ -135,17 +135,17 @@ func (p person) addresses() (lid, pn types.JID) {
 // For returns the group as an account sees it, with its members.
 func (g *Group) For(people payload.People) account.Group {
 	out := g.info
-	if g.creator != (person{}) {
-		out.Owner = people.PersonID(g.creator.addresses())
+	if g.creator != (member{}) {
+		out.Owner = people.Identify(g.creator.addresses())
 	}
 	if g.members == nil {
 		return out
 	}
-	own := people.PersonID(people.Own, people.OwnLID)
+	own := people.Identify(people.Own, people.OwnLID)
 	out.Members = make([]account.Member, len(g.members))
 	for i, p := range g.members {
-		out.Members[i] = account.Member{PersonID: people.PersonID(p.addresses()), Role: roles[p.role]}
-		if out.Members[i].PersonID == own {
+		out.Members[i] = account.Member{Person: people.Identify(p.addresses()), Role: roles[p.role]}
+		if out.Members[i].Person == own {
 			out.Role = roles[p.role]
 		}
 	}
@@ -166,8 +166,8 @@ func Subjects(groups []Group) map[string]string {
 // MissingAddresses returns the members and creators for whom WhatsApp has sent only a LID, and those for whom it has
 // sent only a phone number.
 func MissingAddresses(groups []Group) (lids, pns []types.JID) {
-	seen := make(map[person]bool)
-	add := func(p person) {
+	seen := make(map[member]bool)
+	add := func(p member) {
 		p.role = 0
 		if (p.lid == 0) == (p.phone == 0) || seen[p] {
 			return

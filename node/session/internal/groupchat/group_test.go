@@ -7,6 +7,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/payload"
 )
 
@@ -37,8 +38,8 @@ func TestReadParsesAllFields(t *testing.T) {
 		{Tag: "linked_parent", Attrs: attrs{"jid": types.NewJID("11", types.GroupServer)}},
 	}})
 	got := g.For(self)
-	ana := account.PersonID{Phone: "5492", LID: "92@lid"}
-	if len(got.Members) != 2 || got.Members[0] != (account.Member{PersonID: ana, Role: account.RoleCreator}) {
+	ana := address.Person{Phone: "5492", LID: "92@lid"}
+	if len(got.Members) != 2 || got.Members[0] != (account.Member{Person: ana, Role: account.RoleCreator}) {
 		t.Errorf("members: %+v", got.Members)
 	}
 	if at := got.CreatedAt.Unix(); at != 1700000000 {
@@ -46,7 +47,7 @@ func TestReadParsesAllFields(t *testing.T) {
 	}
 	type summary struct {
 		id, subject, description, community string
-		owner                               account.PersonID
+		owner                               address.Person
 		role                                account.Role
 		size, timer                         int
 		flags                               [5]bool
@@ -59,7 +60,7 @@ func TestReadParsesAllFields(t *testing.T) {
 	plain := Read(&node{Tag: "group", Attrs: attrs{"id": "11"}, Content: []node{{Tag: "parent"}, {Tag: "description"},
 		{Tag: "membership_approval_mode", Content: []node{{Tag: "group_join", Attrs: attrs{"state": "off"}}}},
 		{Tag: "member_add_mode", Content: []byte("admin_add")}}})
-	if g := plain.For(self); g.Community != "11@g.us" || g.JoinApproval || g.MembersAdd || g.Owner != (account.PersonID{}) || g.Role != "" {
+	if g := plain.For(self); g.Community != "11@g.us" || g.JoinApproval || g.MembersAdd || g.Owner != (address.Person{}) || g.Role != "" {
 		t.Errorf("a community: %+v", g)
 	}
 }
@@ -67,16 +68,16 @@ func TestReadParsesAllFields(t *testing.T) {
 // People are found by either address: in a group that hides phone numbers, in one that is addressed by them, and if the
 // roster has only one address of a person whose other one is known.
 func TestMembersAreMatchedByEitherAddress(t *testing.T) {
-	ana, eva := account.PersonID{Phone: "5492", LID: "92@lid"}, account.PersonID{LID: "93@lid"}
-	me := account.PersonID{Phone: "5491", LID: "91@lid"}
+	ana, eva := address.Person{Phone: "5492", LID: "92@lid"}, address.Person{LID: "93@lid"}
+	me := address.Person{Phone: "5491", LID: "91@lid"}
 	for name, c := range map[string]struct {
 		rows []attrs
-		want []account.PersonID
+		want []address.Person
 	}{
 		"numbers hidden": {[]attrs{{"jid": lid("92"), "display_name": "+54∙∙92"}, {"jid": lid("91"), "type": "admin"},
-			{"jid": lid("93"), "display_name": "+54∙∙93"}}, []account.PersonID{ana, me, eva}},
-		"by phone":      {[]attrs{{"jid": pn("5492"), "lid": lid("92")}, {"jid": pn("5491"), "type": "admin"}}, []account.PersonID{ana, me}},
-		"by phone only": {[]attrs{{"jid": pn("5492")}, {"jid": pn("5491"), "type": "admin"}}, []account.PersonID{ana, me}},
+			{"jid": lid("93"), "display_name": "+54∙∙93"}}, []address.Person{ana, me, eva}},
+		"by phone":      {[]attrs{{"jid": pn("5492"), "lid": lid("92")}, {"jid": pn("5491"), "type": "admin"}}, []address.Person{ana, me}},
+		"by phone only": {[]attrs{{"jid": pn("5492")}, {"jid": pn("5491"), "type": "admin"}}, []address.Person{ana, me}},
 	} {
 		rows := []node{}
 		for _, a := range c.rows {
@@ -88,7 +89,7 @@ func TestMembersAreMatchedByEitherAddress(t *testing.T) {
 			t.Errorf("%s: own role %q", name, got.Role)
 		}
 		for i, want := range c.want {
-			if got.Members[i].PersonID != want {
+			if got.Members[i].Person != want {
 				t.Errorf("%s: %+v, want %+v", name, got.Members[i], want)
 			}
 		}

@@ -51,7 +51,7 @@ func (src *fakeSource) List(context.Context) ([]Group, error) {
 	err := src.respond("list")
 	var groups []Group
 	for id, size := range src.sizes {
-		g := Group{info: account.Group{ID: id, Size: size, Subject: "listed"}, members: []person{}}
+		g := Group{info: account.Group{ID: id, Size: size, Subject: "listed"}, members: []member{}}
 		if src.truncatedInList[id] {
 			g = Group{info: account.Group{ID: id, Size: size}, detail: truncated}
 		}
@@ -84,7 +84,7 @@ func (src *fakeSource) Describe(_ context.Context, ids []string) ([]Group, error
 			groups = append(groups, Group{info: account.Group{ID: id, Size: src.sizes[id]}, detail: truncated})
 		default:
 			groups = append(groups, Group{info: account.Group{ID: id, Size: src.sizes[id], Subject: "described"},
-				members: make([]person, src.sizes[id])})
+				members: make([]member, src.sizes[id])})
 		}
 	}
 	return groups, err

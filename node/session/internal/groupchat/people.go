@@ -7,10 +7,11 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 )
 
-// Person is a person that a request names.
-type Person struct {
+// Candidate is a person that a request names.
+type Candidate struct {
 	JID     types.JID // as the caller named the person, with a phone number in the form that WhatsApp knows
 	Other   types.JID // the other address, if known; it may be sent to WhatsApp but not shown to callers
 	Token   []byte    // privacy token that shows that the person trusts the account, or nil
@@ -18,7 +19,7 @@ type Person struct {
 }
 
 // address returns the address by which a group knows a person, if that is known, and the other one.
-func (p Person) address(byNumber bool) (jid, other types.JID) {
+func (p Candidate) address(byNumber bool) (jid, other types.JID) {
 	if p.Other.IsEmpty() || (p.JID.Server == types.DefaultUserServer) == byNumber {
 		return p.JID, p.Other
 	}
@@ -27,7 +28,7 @@ func (p Person) address(byNumber bool) (jid, other types.JID) {
 
 // participants returns the nodes that name people in a query, each person once. If isNew is set, the people are being
 // added, and the nodes include their phone numbers and privacy tokens.
-func participants(people []Person, byNumber, isNew bool) []waBinary.Node {
+func participants(people []Candidate, byNumber, isNew bool) []waBinary.Node {
 	var nodes []waBinary.Node
 	seen := make(map[types.JID]bool, len(people))
 	for _, p := range people {
@@ -52,7 +53,7 @@ func participants(people []Person, byNumber, isNew bool) []waBinary.Node {
 // and rows are the nodes of the response. personID describes a person as callers may see them, given the address that
 // the caller used and the other one, if WhatsApp has sent it.
 func Results(
-	action string, people []Person, rows []waBinary.Node, personID func(jid, other types.JID) account.PersonID,
+	action string, people []Candidate, rows []waBinary.Node, personID func(jid, other types.JID) address.Person,
 ) []account.MemberResult {
 	// Index the rows by every address, because WhatsApp may use a different one than the query.
 	byAddress := make(map[types.JID]*waBinary.Node, 2*len(rows))
@@ -75,7 +76,7 @@ func Results(
 				}
 			}
 		}
-		results[i].PersonID = personID(p.JID, other)
+		results[i].Person = personID(p.JID, other)
 		switch {
 		case p.Skipped != "" && row == nil:
 			results[i].Reason = p.Skipped

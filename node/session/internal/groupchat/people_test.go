@@ -6,7 +6,7 @@ import (
 	waBinary "go.mau.fi/whatsmeow/binary"
 	"go.mau.fi/whatsmeow/types"
 
-	"session-manager/node/account"
+	"session-manager/node/address"
 )
 
 func row(attrs waBinary.Attrs) waBinary.Node { return waBinary.Node{Tag: "participant", Attrs: attrs} }
@@ -14,7 +14,7 @@ func row(attrs waBinary.Attrs) waBinary.Node { return waBinary.Node{Tag: "partic
 // Results are in the order of the request, whatever the order of the rows and their addresses. A number that only this
 // node knows isn't shown to the caller, even though the query includes it and the response echoes it.
 func TestResultsFindPeopleByEitherAddress(t *testing.T) {
-	people := []Person{
+	people := []Candidate{
 		{JID: pn("1"), Other: lid("11")}, {JID: pn("2")}, {JID: lid("13"), Other: pn("3")}, {JID: lid("14"), Other: pn("4")},
 		{JID: pn("5"), Other: lid("15")}, {JID: pn("6"), Skipped: NotOnWhatsApp},
 	}
@@ -23,9 +23,9 @@ func TestResultsFindPeopleByEitherAddress(t *testing.T) {
 		row(waBinary.Attrs{"jid": lid("12"), "phone_number": pn("2"), "error": "406"}), row(waBinary.Attrs{"jid": lid("11")}),
 	}
 	var shown []types.JID
-	results := Results("remove", people, rows, func(jid, other types.JID) account.PersonID {
+	results := Results("remove", people, rows, func(jid, other types.JID) address.Person {
 		shown = append(shown, other)
-		return account.PersonID{Phone: jid.User}
+		return address.Person{Phone: jid.User}
 	})
 	for i, want := range []struct {
 		reason string
@@ -47,8 +47,8 @@ func TestReasonDependsOnAction(t *testing.T) {
 		{"add", "500", "UNKNOWN"}, {"promote", "404", "NOT_MEMBER"}, {"approve", "404", "UNKNOWN"}, {"approve", "409", "ALREADY_MEMBER"},
 	} {
 		resp := row(waBinary.Attrs{"jid": pn("1"), "error": c.code})
-		anonymous := func(types.JID, types.JID) account.PersonID { return account.PersonID{} }
-		results := Results(c.action, []Person{{JID: pn("1")}}, []waBinary.Node{resp}, anonymous)
+		anonymous := func(types.JID, types.JID) address.Person { return address.Person{} }
+		results := Results(c.action, []Candidate{{JID: pn("1")}}, []waBinary.Node{resp}, anonymous)
 		if got := results[0].Reason; got != c.want {
 			t.Errorf("%s, %s: got %s, want %s", c.action, c.code, got, c.want)
 		}
@@ -57,7 +57,7 @@ func TestReasonDependsOnAction(t *testing.T) {
 
 // A person who is named twice appears once, under the address that the group uses.
 func TestAQueryNamesEachPersonOnce(t *testing.T) {
-	people := []Person{{JID: pn("1"), Other: lid("11")}, {JID: lid("11"), Other: pn("1")}, {JID: pn("2"), Skipped: NotOnWhatsApp}}
+	people := []Candidate{{JID: pn("1"), Other: lid("11")}, {JID: lid("11"), Other: pn("1")}, {JID: pn("2"), Skipped: NotOnWhatsApp}}
 	for byNumber, want := range map[bool]types.JID{false: lid("11"), true: pn("1")} {
 		query := MembersQuery("remove", people, byNumber)
 		if got := query.GetChildren(); len(got) != 1 || got[0].Attrs["jid"] != want || len(got[0].Attrs) != 1 {

@@ -87,8 +87,8 @@ func ReadRequests(resp *waBinary.Node, people payload.People) ([]account.JoinReq
 	for _, row := range rows.GetChildren() {
 		attrs := row.AttrGetter()
 		requests = append(requests, account.JoinRequest{
-			PersonID: people.PersonID(attrs.OptionalJIDOrEmpty("jid"), attrs.OptionalJIDOrEmpty("phone_number")),
-			At:       attrs.OptionalUnixTime("request_time"),
+			Person: people.Identify(attrs.OptionalJIDOrEmpty("jid"), attrs.OptionalJIDOrEmpty("phone_number")),
+			At:     attrs.OptionalUnixTime("request_time"),
 		})
 	}
 	return requests, nil

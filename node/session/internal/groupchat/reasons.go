@@ -8,6 +8,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/codes"
 )
 
@@ -54,7 +55,7 @@ func setReason(r *account.MemberResult, action string, row *waBinary.Node) {
 // of its <group> node. People who aren't in the requested state get the reason Unknown: the change was rejected for
 // them, or has been undone.
 func CurrentResults(
-	action string, people []Person, rows []waBinary.Node, personID func(jid, other types.JID) account.PersonID,
+	action string, people []Candidate, rows []waBinary.Node, personID func(jid, other types.JID) address.Person,
 ) []account.MemberResult {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(row waBinary.Node) bool {
 		isAdmin := row.AttrGetter().OptionalString("type") != ""

@@ -17,7 +17,7 @@ import (
 // addPeople calls add with the people whom the sending rules allow, and marks the others as skipped. add gets the first rejection by a
 // rule, if any, and returns the result for each person. A stranger counts as a new chat, unless they certainly weren't added.
 func (s *Service) addPeople(
-	ctx context.Context, people []groupchat.Person, add func(rejection error) ([]account.MemberResult, error),
+	ctx context.Context, people []groupchat.Candidate, add func(rejection error) ([]account.MemberResult, error),
 ) (results []account.MemberResult, err error) {
 	recipients := make([]*send.Recipient, len(people))
 	defer func() {
@@ -79,7 +79,7 @@ func (s *Service) explainAbsences(ctx context.Context, key string, m members, re
 			continue
 		}
 
-		if r.Invite, err = s.findInvitation(ctx, newInvitation(key, m.group.String(), r.PersonID)); err != nil {
+		if r.Invite, err = s.findInvitation(ctx, newInvitation(key, m.group.String(), r.Person)); err != nil {
 			return err
 		}
 		if r.Invite != nil {

@@ -25,7 +25,7 @@ type Outbox interface {
 }
 
 // newInvitation returns the message, still without content, with which the request with a key invites a person.
-func newInvitation(key, group string, person account.PersonID) account.Message {
+func newInvitation(key, group string, person address.Person) account.Message {
 	to := cmp.Or(person.LID, person.Phone)
 	name := "invite " + to + " to " + group
 	return account.Message{
@@ -45,7 +45,7 @@ func (s *Service) invite(ctx context.Context, key, apiKey, sentBy string, group 
 		if r.Invite == nil {
 			continue
 		}
-		m := newInvitation(key, group.ID, r.PersonID)
+		m := newInvitation(key, group.ID, r.Person)
 		m.Invitation = &account.Invitation{Group: group.ID, Subject: group.Subject, Code: r.Invite.Code, Expires: r.Invite.Expires}
 		m.SentBy = sentBy
 

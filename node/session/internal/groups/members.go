@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/groupchat"
 	"session-manager/node/session/internal/keyed"
@@ -92,7 +93,7 @@ func (s *Service) DecideRequests(ctx context.Context, c *account.DecideRequests)
 type members struct {
 	client   *whatsmeow.Client
 	group    types.JID
-	people   []groupchat.Person
+	people   []groupchat.Candidate
 	byNumber bool // the group addresses its members by phone number
 }
 
@@ -123,12 +124,12 @@ func (s *Service) mutateMembers(ctx context.Context, m members, action string, q
 
 // anyRemain reports whether any of the people is not skipped.
 func (m *members) anyRemain() bool {
-	return slices.ContainsFunc(m.people, func(p groupchat.Person) bool { return p.Skipped == "" })
+	return slices.ContainsFunc(m.people, func(p groupchat.Candidate) bool { return p.Skipped == "" })
 }
 
 // personIDFunc returns a function that describes a person with the addresses that the account may see.
-func (m *members) personIDFunc(ctx context.Context) func(jid, other types.JID) account.PersonID {
-	return func(jid, other types.JID) account.PersonID { return addr.People(ctx, m.client).PersonID(jid, other) }
+func (m *members) personIDFunc(ctx context.Context) func(jid, other types.JID) address.Person {
+	return func(jid, other types.JID) address.Person { return addr.People(ctx, m.client).Identify(jid, other) }
 }
 
 // findMembers resolves the people that a group request names. It returns the errors of queryGroups and findPeople.
@@ -150,8 +151,8 @@ func (s *Service) findMembers(ctx context.Context, group string, names []string)
 }
 
 // findPeople resolves people like the recipients of messages. It marks those who aren't on WhatsApp as skipped.
-func (s *Service) findPeople(ctx context.Context, client *whatsmeow.Client, names []string) ([]groupchat.Person, error) {
-	found := make([]groupchat.Person, len(names))
+func (s *Service) findPeople(ctx context.Context, client *whatsmeow.Client, names []string) ([]groupchat.Candidate, error) {
+	found := make([]groupchat.Candidate, len(names))
 	for i, name := range names {
 		jid, err := addr.ParseRecipient(name)
 		if err == nil && jid.Server == types.GroupServer {
@@ -170,7 +171,7 @@ func (s *Service) findPeople(ctx context.Context, client *whatsmeow.Client, name
 	return found, work.Wait()
 }
 
-func (s *Service) findMember(ctx context.Context, client *whatsmeow.Client, p *groupchat.Person) error {
+func (s *Service) findMember(ctx context.Context, client *whatsmeow.Client, p *groupchat.Candidate) error {
 	known, err := s.recipients.Resolve(ctx, p.JID)
 	if errors.Is(err, account.ErrNotOnWhatsApp) || errors.Is(err, account.ErrLIDUnknown) {
 		p.Skipped = groupchat.NotOnWhatsApp

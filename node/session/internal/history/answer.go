@@ -2,7 +2,6 @@ package history
 
 import (
 	"context"
-	"encoding/json"
 	"time"
 
 	"go.mau.fi/whatsmeow"
@@ -11,6 +10,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/message"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/receive"
@@ -40,8 +40,8 @@ func (r *Requester) expect(ctx context.Context, id string) (*answer, error) {
 		return nil, err
 	}
 	event, ok, err := r.log.EventAt(ctx, request.Message)
-	var m payload.Message
-	if !ok || json.Unmarshal(event.Payload, &m) != nil || m.Chat == "" {
+	m := message.Parse(event)
+	if !ok || m.Chat == "" {
 		return nil, err
 	}
 	a := &answer{record: request, event: payload.ChatHistory{ID: id, Chat: m.Chat}}

@@ -2,7 +2,6 @@ package history
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"strings"
 	"time"
@@ -13,6 +12,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/address"
+	"session-manager/node/message"
 	"session-manager/node/ownership"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/keyed"
@@ -113,9 +113,9 @@ func (r *Requester) findAnchor(ctx context.Context, chat address.Chat, before st
 		return nil, 0, account.ErrNoSuchMessage
 	}
 	for _, event := range stored {
-		var m payload.Message
-		if json.Unmarshal(event.Payload, &m) == nil && m.Source != payload.SourceAPI && canAnchor(m.ID, m.FromMe) {
-			return &m, event.Position, nil
+		m := message.Parse(account.Event{Payload: event.Payload})
+		if m.Source != payload.SourceAPI && canAnchor(m.ID, m.FromMe) {
+			return &m.Message, event.Position, nil
 		}
 	}
 	return nil, 0, account.ErrNoHistoryAnchor

@@ -3,7 +3,6 @@ package history
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -16,6 +15,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/address"
+	"session-manager/node/message"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/keyed"
@@ -71,16 +71,16 @@ func (r *Requester) findUnreadable(ctx context.Context, c *account.RecoverMessag
 	if err != nil {
 		return nil, err
 	}
-	var m payload.Message
+	m := message.Parse(event)
 	switch {
-	case !ok || json.Unmarshal(event.Payload, &m) != nil || !m.Addresses().Is(chat):
+	case !ok || !m.Addresses().Is(chat):
 		return nil, r.whyNoPlaceholder(ctx, chat, c.ID)
 	case m.ViewOnce, slices.ContainsFunc(unsharedTypes, func(word string) bool { return strings.Contains(m.Reason, word) }):
 		return nil, account.ErrNotRecoverable
 	case time.Since(event.At) > maxRecoveryAge:
 		return nil, account.ErrRecoveryClosed
 	}
-	return &m, nil
+	return &m.Message, nil
 }
 
 // whyNoPlaceholder returns the error for a message ID that has no placeholder in a chat.

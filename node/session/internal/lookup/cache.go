@@ -16,8 +16,8 @@ const (
 	cacheSize = 65_536
 )
 
-// Person is the account behind a number. The zero Person means that there is none.
-type Person struct {
+// Registration is the account behind a number. The zero Registration means that there is none.
+type Registration struct {
 	Phone    string // digits as WhatsApp knows them, possibly in another national form than requested
 	LID      string // digits; empty if WhatsApp didn't return one
 	Business string // verified business name, if any
@@ -25,7 +25,7 @@ type Person struct {
 }
 
 // Exists reports whether there is an account.
-func (p Person) Exists() bool { return p.Phone != "" }
+func (p Registration) Exists() bool { return p.Phone != "" }
 
 // Cache is an LRU cache of lookups. The Resolvers of a node share its memory but not its entries, because a result that
 // needed no query would reveal that another account has looked up the number. It is safe for concurrent use.
@@ -42,7 +42,7 @@ type key struct {
 }
 
 type entry struct {
-	Person
+	Registration
 	expires  time.Time
 	formOnly bool // read from the store, which has only the phone number's form
 }
@@ -97,18 +97,18 @@ func (c *Cache) dropFunc(matches func(key, entry) bool) {
 func (r *Resolver) key(number string) key { return key{r.section.Load(), number} }
 
 // cached returns the result of an earlier lookup by this Resolver.
-func (r *Resolver) cached(number string) (p Person, ok bool) {
+func (r *Resolver) cached(number string) (p Registration, ok bool) {
 	e, ok := r.cache.get(r.key(number))
-	return e.Person, ok && !e.formOnly
+	return e.Registration, ok && !e.formOnly
 }
 
 // cacheResult caches the result of a lookup.
-func (r *Resolver) cacheResult(number string, p Person) {
+func (r *Resolver) cacheResult(number string, p Registration) {
 	ttl := foundTTL
 	if !p.Exists() {
 		ttl = notFoundTTL
 	}
-	r.cache.put(r.key(number), entry{Person: p, expires: time.Now().Add(ttl)})
+	r.cache.put(r.key(number), entry{Registration: p, expires: time.Now().Add(ttl)})
 }
 
 // Form returns the cached form under which WhatsApp knows a number, or "" if the number has no account. ok is false if nothing is cached.
@@ -122,7 +122,7 @@ func (r *Resolver) Form(number string) (phone string, ok bool) {
 
 // PutForm caches the form of a number, as read from the store.
 func (r *Resolver) PutForm(number, phone string) {
-	r.cache.put(r.key(number), entry{Person: Person{Phone: phone}, expires: time.Now().Add(notFoundTTL), formOnly: true})
+	r.cache.put(r.key(number), entry{Registration: Registration{Phone: phone}, expires: time.Now().Add(notFoundTTL), formOnly: true})
 }
 
 // Drop removes a number from the cache.

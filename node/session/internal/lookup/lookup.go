@@ -51,7 +51,7 @@ type Source interface {
 	// Query asks WhatsApp for the numbers. It returns a *RejectedError if WhatsApp rejects the whole query.
 	Query(ctx context.Context, numbers []string) (map[string]Result, error)
 	// Save stores the accounts that were found, keyed by the requested number.
-	Save(ctx context.Context, found map[string]Person) error
+	Save(ctx context.Context, found map[string]Registration) error
 }
 
 // Resolver looks up numbers for one account, one query at a time. It is safe for concurrent use.
@@ -85,14 +85,14 @@ func (r *Resolver) Reset() {
 	r.backoffEnd, r.windowStart = time.Time{}, time.Time{}
 }
 
-// Find resolves a number for a message, without pacing or the daily limit. It returns the zero Person if the number has
+// Find resolves a number for a message, without pacing or the daily limit. It returns the zero Registration if the number has
 // no account. It fails with a *ThrottledError, ErrNoResponse, or an error of the Source or of ctx.
-func (r *Resolver) Find(ctx context.Context, number string) (Person, error) {
+func (r *Resolver) Find(ctx context.Context, number string) (Registration, error) {
 	results, err := r.find(ctx, []string{number}, true)
 	if err != nil {
-		return Person{}, err
+		return Registration{}, err
 	}
-	return results[0].Person, results[0].Err
+	return results[0].Registration, results[0].Err
 }
 
 // Check resolves numbers as background lookups. In addition to Find's errors, it may return a *DailyLimitError.
@@ -105,7 +105,7 @@ func (r *Resolver) find(ctx context.Context, numbers []string, urgent bool) ([]R
 	var missing []int
 	for i, n := range numbers {
 		p, ok := r.cached(n)
-		if results[i].Person = p; !ok {
+		if results[i].Registration = p; !ok {
 			missing = append(missing, i)
 		}
 	}

@@ -15,12 +15,12 @@ import (
 // fakeSource is a Source that responds after a delay.
 type fakeSource struct {
 	mu      sync.Mutex // guards the fields below
-	people  map[string]Person
+	people  map[string]Registration
 	queries [][]string
 	at      []time.Time
 	nextErr error // returned by the next query
 	delay   time.Duration
-	saved   map[string]Person
+	saved   map[string]Registration
 }
 
 func (src *fakeSource) Query(ctx context.Context, numbers []string) (map[string]Result, error) {
@@ -39,17 +39,17 @@ func (src *fakeSource) Query(ctx context.Context, numbers []string) (map[string]
 	}
 	found := make(map[string]Result)
 	for _, n := range numbers {
-		found[n] = Result{Person: src.people[n]}
+		found[n] = Result{Registration: src.people[n]}
 	}
 	return found, nil
 }
 
-func (src *fakeSource) Save(_ context.Context, found map[string]Person) error {
+func (src *fakeSource) Save(_ context.Context, found map[string]Registration) error {
 	src.mu.Lock()
 	defer src.mu.Unlock()
 	for number, p := range found {
 		if src.saved == nil {
-			src.saved = make(map[string]Person)
+			src.saved = make(map[string]Registration)
 		}
 		src.saved[number] = p
 	}
@@ -58,10 +58,10 @@ func (src *fakeSource) Save(_ context.Context, found map[string]Person) error {
 
 func withResolver(t *testing.T, test func(t *testing.T, src *fakeSource, r *Resolver)) {
 	bubble.Test(t, func(t *testing.T) {
-		src := &fakeSource{people: map[string]Person{}, delay: 100 * time.Millisecond}
+		src := &fakeSource{people: map[string]Registration{}, delay: 100 * time.Millisecond}
 		for i := range 200 {
 			n := fmt.Sprint(4900000 + i)
-			src.people[n] = Person{Phone: n, LID: "9" + n}
+			src.people[n] = Registration{Phone: n, LID: "9" + n}
 		}
 		test(t, src, NewResolver(NewCache(), src))
 	})
@@ -244,7 +244,7 @@ func TestCacheIsBounded(t *testing.T) {
 	b := NewCache()
 	r := NewResolver(b, nil)
 	for i := range 3 * cacheSize {
-		r.cacheResult(fmt.Sprint(i), Person{Phone: "1"})
+		r.cacheResult(fmt.Sprint(i), Registration{Phone: "1"})
 		if _, ok := r.cached("0"); !ok {
 			t.Fatalf("a number in use was evicted after %d insertions", i)
 		}

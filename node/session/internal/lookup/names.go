@@ -18,12 +18,12 @@ func NamesQuery(id string, lids []types.JID) []waBinary.Node {
 
 // ReadNames parses the response to NamesQuery, and returns the people by their LID's digits. It returns a *RejectedError if WhatsApp
 // rejected the whole query.
-func ReadNames(resp *waBinary.Node) (map[string]Person, error) {
+func ReadNames(resp *waBinary.Node) (map[string]Registration, error) {
 	if errNode, ok := resp.GetOptionalChildByTag("usync", "result", "username", "error"); ok {
 		return nil, parseRejection(&errNode)
 	}
 
-	people := make(map[string]Person)
+	people := make(map[string]Registration)
 	list := resp.GetChildByTag("usync", "list")
 	for _, user := range list.GetChildrenByTag("user") {
 		p := parsePerson(&user, "")

@@ -14,7 +14,7 @@ import (
 
 // Result is WhatsApp's result for one number.
 type Result struct {
-	Person
+	Registration
 	Err error // a *RejectedError if WhatsApp didn't look this number up
 }
 
@@ -87,7 +87,7 @@ func Read(resp *waBinary.Node, numbers []string) (map[string]Result, error) {
 		requested, _, _ := strings.Cut(text(&contact), "@")
 		var res Result
 		if requested = strings.TrimPrefix(requested, "+"); contact.AttrGetter().OptionalString("type") == "in" {
-			res.Person = parsePerson(&user, requested)
+			res.Registration = parsePerson(&user, requested)
 		}
 		rows[requested] = res
 	}
@@ -103,8 +103,8 @@ func Read(resp *waBinary.Node, numbers []string) (map[string]Result, error) {
 }
 
 // parsePerson parses the row of a number that has an account.
-func parsePerson(user *waBinary.Node, requested string) Person {
-	p := Person{Phone: requested}
+func parsePerson(user *waBinary.Node, requested string) Registration {
+	p := Registration{Phone: requested}
 	attrs := user.AttrGetter()
 	for _, jid := range []types.JID{attrs.OptionalJIDOrEmpty("jid"), attrs.OptionalJIDOrEmpty("pn_jid")} {
 		switch {

@@ -37,10 +37,10 @@ func TestReadMatchesRowsByRequestedNumber(t *testing.T) {
 	if err != nil || len(found) != 5 {
 		t.Fatal(found, err)
 	}
-	for number, want := range map[string]Person{
+	for number, want := range map[string]Registration{
 		"541155550001": {Phone: "5491155550001", LID: "9001", Username: "eva"}, "2": {}, "3": {}, "4": {Phone: "4"}, "5": {Phone: "5"},
 	} {
-		if got := found[number]; got.Person != want || got.Err != nil {
+		if got := found[number]; got.Registration != want || got.Err != nil {
 			t.Errorf("%s: got %+v, want %+v", number, got, want)
 		}
 	}

@@ -94,7 +94,7 @@ func (r *Resolver) nextBatch() (requests []*request) {
 	r.pending = slices.DeleteFunc(r.pending, func(q *request) bool {
 		p, ok := r.cached(q.number)
 		if ok && !q.canceled {
-			q.complete(Result{Person: p})
+			q.complete(Result{Registration: p})
 		}
 		return ok || q.canceled
 	})
@@ -179,10 +179,10 @@ func (r *Resolver) runQuery(caller context.Context) {
 			continue
 		}
 		if res.Err == nil {
-			r.cacheResult(q.number, res.Person)
+			r.cacheResult(q.number, res.Registration)
 		}
 		if res.Exists() {
-			r.cacheResult(res.Phone, res.Person)
+			r.cacheResult(res.Phone, res.Registration)
 		}
 		q.complete(res)
 	}
@@ -190,10 +190,10 @@ func (r *Resolver) runQuery(caller context.Context) {
 
 // save stores the accounts that were found.
 func (r *Resolver) save(ctx context.Context, requests []*request, results map[string]Result) error {
-	found := make(map[string]Person)
+	found := make(map[string]Registration)
 	for _, q := range requests {
 		if res := results[q.form]; res.Exists() {
-			found[q.number] = res.Person
+			found[q.number] = res.Registration
 		}
 	}
 	if len(found) == 0 {

@@ -2,7 +2,6 @@ package media
 
 import (
 	"context"
-	"encoding/json"
 	"time"
 
 	"go.mau.fi/whatsmeow/proto/waE2E"
@@ -11,6 +10,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"session-manager/node/account"
+	"session-manager/node/message"
 	"session-manager/node/payload"
 )
 
@@ -61,17 +61,12 @@ func newRecord(info *types.MessageInfo, m *waE2E.Message) (f account.FileRecord,
 // RecordOf returns the file record of an event, or ErrNoFile. It serves messages that an earlier release stored without
 // a record.
 func RecordOf(e *account.Event) (f account.FileRecord, err error) {
-	var p struct {
-		ID   string `json:"id"`
-		Chat string `json:"chat"`
-		From string `json:"from"`
-		Mine bool   `json:"from_me"`
-	}
+	p := message.Parse(*e)
 	var m waE2E.Message
-	if proto.Unmarshal(e.Message, &m) != nil || json.Unmarshal(e.Payload, &p) != nil {
+	if proto.Unmarshal(e.Message, &m) != nil {
 		return f, account.ErrNoFile
 	}
-	f = account.FileRecord{MessageID: p.ID, Chat: p.Chat, Sender: p.From, Mine: p.Mine, At: e.At, Message: filePart(&m)}
+	f = account.FileRecord{MessageID: p.ID, Chat: p.Chat, Sender: p.From, Mine: p.FromMe, At: e.At, Message: filePart(&m)}
 	if f.Message == nil {
 		return f, account.ErrNoFile
 	}

@@ -2,13 +2,12 @@ package optout
 
 import (
 	"context"
-	"encoding/json"
 	"slices"
 	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/address"
-	"session-manager/node/payload"
+	"session-manager/node/message"
 )
 
 // AllowsReply reports whether the setting reply_after_opt_out lets a message go to the listed person with these addresses. The message
@@ -28,8 +27,8 @@ func (l *List) AllowsReply(ctx context.Context, m *account.Message, jids address
 		return false, err
 	}
 
-	var p payload.Message
-	return json.Unmarshal(last.Payload, &p) == nil && !slices.ContainsFunc(p.Answers(), rules.OptOutKeywords.Match), nil
+	p := message.Parse(account.Event{Payload: last.Payload})
+	return !slices.ContainsFunc(p.Answers(), rules.OptOutKeywords.Match), nil
 }
 
 // cameAfter reports whether a message is newer than an opt-out. Messages arrive late while the account is offline. A keyword is delayed

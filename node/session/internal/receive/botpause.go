@@ -2,11 +2,11 @@ package receive
 
 import (
 	"context"
-	"encoding/json"
 	"slices"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/message"
 	"session-manager/node/payload"
 )
 
@@ -42,13 +42,7 @@ func (rc *Receiver) noteTakeover(ctx context.Context, written time.Time, event s
 
 // isRedelivery reports whether the account's message is stored already. It must not undo a later change of the pause.
 func isRedelivery(recent []account.Event, id string) bool {
-	for _, e := range recent {
-		var p payload.Message
-		if e.Name == account.EventSent && json.Unmarshal(e.Payload, &p) == nil && p.ID == id {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(recent, func(e account.Event) bool { return e.Name == account.EventSent && message.Parse(e).ID == id })
 }
 
 // isGreeting reports whether a message from the phone was written within greetingDelay after one that can cause a greeting. A message
@@ -60,8 +54,7 @@ func isGreeting(recent []account.Event, written time.Time) bool {
 		if gap := written.Sub(e.At.Truncate(time.Second)); gap < 0 || gap > greetingDelay {
 			return false
 		}
-		var p payload.Message
-		isReply := isOpen && json.Unmarshal(e.Payload, &p) == nil && p.Source == payload.SourceAPI
+		isReply := isOpen && message.Parse(e).Source == payload.SourceAPI
 		return !isReply
 	})
 }

@@ -2,12 +2,12 @@ package receive
 
 import (
 	"context"
-	"encoding/json"
 	"slices"
 	"time"
 	"unicode/utf8"
 
 	"session-manager/node/account"
+	"session-manager/node/message"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/send"
 )
@@ -90,10 +90,11 @@ func (rc *Receiver) matchTap(ctx context.Context, p *payload.Message) error {
 // quotedChoices returns the choices of the message that p quotes, or nil unless that is the account's question in the same chat.
 func (rc *Receiver) quotedChoices(ctx context.Context, p *payload.Message) (*account.Choices, error) {
 	events, err := rc.store.EventsWithID(ctx, p.ReplyTo.ID)
-	var quoted payload.Message
-	if err != nil || len(events) == 0 || json.Unmarshal(events[0].Payload, &quoted) != nil {
+	if err != nil || len(events) == 0 {
 		return nil, err
 	}
+
+	quoted := message.Parse(events[0])
 	sameChat := p.Addresses().Is(quoted.Addresses())
 	if !sameChat || p.ReplyTo.Sender != nil && *p.ReplyTo.Sender != quoted.From {
 		return nil, nil

@@ -2,7 +2,6 @@ package receive
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 
 	"go.mau.fi/whatsmeow"
@@ -10,6 +9,7 @@ import (
 	"go.mau.fi/whatsmeow/types/events"
 
 	"session-manager/node/account"
+	"session-manager/node/message"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
 )
@@ -44,9 +44,8 @@ func (rc *Receiver) nameVotes(ctx context.Context, people payload.People, p *pay
 		return rc.conn.Persist(func() error { return err })
 	}
 	var options []string // of every poll with that ID: the hashes decide which ones were chosen
-	for _, event := range stored {
-		var poll payload.Message
-		if json.Unmarshal(event.Payload, &poll) == nil && poll.Poll != nil {
+	for _, poll := range message.ParseAll(stored) {
+		if poll.Poll != nil {
 			options = append(options, poll.Poll.Options...)
 		}
 	}

@@ -2,13 +2,13 @@ package receive
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 
 	"go.mau.fi/whatsmeow/proto/waE2E"
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/message"
 	"session-manager/node/payload"
 )
 
@@ -18,7 +18,7 @@ import (
 // isForeignChange reports whether an incoming event edits or deletes a message that the event log has from someone other than its sender.
 // If several messages share the ID, the account's own counts, otherwise the oldest.
 func (rc *Receiver) isForeignChange(
-	ctx context.Context, people payload.People, info *types.MessageInfo, message *waE2E.Message, event string, change *payload.Message,
+	ctx context.Context, people payload.People, info *types.MessageInfo, content *waE2E.Message, event string, change *payload.Message,
 ) (bool, error) {
 	switch {
 	case event != account.EventEdited && event != account.EventRevoked, change.FromMe, change.RefersTo == nil:
@@ -30,20 +30,13 @@ func (rc *Receiver) isForeignChange(
 	if errors.Is(err, account.ErrIndexing) { // the target counts as unknown, because waiting would hold up all later messages
 		return false, nil
 	}
-	var target payload.Message
-	if err != nil || len(stored) == 0 || json.Unmarshal(stored[0].Payload, &target) != nil || target.ID != change.RefersTo.ID {
+	if err != nil || len(stored) == 0 {
 		return false, err
 	}
-	if target.Poll != nil && message.GetSecretEncryptedMessage().GetSecretEncType() == waE2E.SecretEncryptedMessage_POLL_ADD_OPTION {
+
+	target := message.Parse(stored[0])
+	if target.Poll != nil && content.GetSecretEncryptedMessage().GetSecretEncType() == waE2E.SecretEncryptedMessage_POLL_ADD_OPTION {
 		return false, nil // the author of a poll may let others add options
 	}
-	return target.FromMe || areDifferentPeople(target.Person, change.Person), nil
-}
-
-// areDifferentPeople reports whether the known addresses show that a and b are two people. One who is known only by number may be the same
-// as one who is known only by LID.
-func areDifferentPeople(a, b payload.Person) bool {
-	byLID, byPhone := a.LID != nil && b.LID != nil, a.Phone != nil && b.Phone != nil
-	same := byLID && *a.LID == *b.LID || byPhone && *a.Phone == *b.Phone
-	return (byLID || byPhone) && !same
+	return target.ID == change.RefersTo.ID && (target.FromMe || !target.Author().MayBe(change.Author())), nil
 }

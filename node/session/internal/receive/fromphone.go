@@ -3,12 +3,12 @@ package receive
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"time"
 
 	"go.mau.fi/whatsmeow/types"
 	"go.mau.fi/whatsmeow/types/events"
 
+	"session-manager/node/message"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
 )
@@ -34,8 +34,8 @@ func (rc *Receiver) completeCopy(ctx context.Context, people payload.People, e *
 	if err != nil {
 		return rc.conn.Persist(func() error { return err })
 	}
-	var p payload.Message
-	if !ok || json.Unmarshal(placeholder.Payload, &p) != nil || p.FromMe {
+	p := message.Parse(placeholder)
+	if !ok || p.FromMe {
 		return true
 	}
 	if p.Name != nil {

@@ -3,13 +3,13 @@ package receive
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"slices"
 	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/address"
+	"session-manager/node/message"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/optout"
 )
@@ -55,14 +55,9 @@ const maxKeywordAge = 365 * 24 * time.Hour
 // lastKeywords returns when a person last wrote each kind of keyword, among the latest messages of their chat. A zero time means never.
 func (rc *Receiver) lastKeywords(ctx context.Context, jids address.Chat) (optOut, optIn time.Time, err error) {
 	stored, err := rc.store.RecentMessages(ctx, maxKeywordAge, jids...)
-	for _, e := range stored {
-		var p payload.Message
-		if json.Unmarshal(e.Payload, &p) != nil || !slices.Contains(jids, p.Chat) {
-			continue
-		}
-
-		switch k := rc.findKeyword(e.At, e.Name, &p); {
-		case k == nil:
+	for _, m := range message.ParseAll(stored) {
+		switch k := rc.findKeyword(m.Entry.At, m.Entry.Name, &m.Message); {
+		case k == nil, !jids.Has(m.Chat):
 		case k.OptOut && k.At.After(optOut):
 			optOut = k.At
 		case !k.OptOut && k.At.After(optIn):
@@ -74,8 +69,7 @@ func (rc *Receiver) lastKeywords(ctx context.Context, jids address.Chat) (optOut
 
 // isLiveMessage reports whether an event is an incoming message or an edit that wasn't imported from the history.
 func isLiveMessage(e account.Event) bool {
-	var p payload.Message
-	return (e.Name == account.EventMessage || e.Name == account.EventEdited) && json.Unmarshal(e.Payload, &p) == nil && !p.History
+	return (e.Name == account.EventMessage || e.Name == account.EventEdited) && !message.Parse(e).History
 }
 
 // confirmOptOut starts sending the reply to an opt-out keyword, if the account has one. It also runs for a redelivery, because the previous

@@ -99,7 +99,7 @@ func (rc *Receiver) HandleMessage(connCtx context.Context, client *whatsmeow.Cli
 		one := *e
 		one.Info.Chat = cmp.Or(to.LID, to.PN).ToNonAD()
 		one.Info.RecipientAlt = to.PN
-		if !addr.SamePerson(addr.People(connCtx, client), one.Info.Chat, e.Info.Sender) && !rc.storeInChat(connCtx, client, &one, c) {
+		if !addr.People(connCtx, client).Same(one.Info.Chat, e.Info.Sender) && !rc.storeInChat(connCtx, client, &one, c) {
 			return false
 		}
 	}

@@ -77,7 +77,7 @@ func (r *Recipients) fillLIDContacts(ctx context.Context, byLID map[types.JID][]
 		return err
 	}
 
-	var names map[string]lookup.Person
+	var names map[string]lookup.Registration
 	err = r.lookups.WithBackoff(func() (err error) {
 		names, err = r.queryNames(ctx, client, slices.Collect(maps.Keys(exists)))
 		lookupSource{r}.reportThrottling(nil, err)
@@ -99,7 +99,7 @@ func (r *Recipients) fillLIDContacts(ctx context.Context, byLID map[types.JID][]
 }
 
 // queryNames asks WhatsApp for the usernames and business names of LIDs.
-func (r *Recipients) queryNames(ctx context.Context, client *whatsmeow.Client, lids []types.JID) (map[string]lookup.Person, error) {
+func (r *Recipients) queryNames(ctx context.Context, client *whatsmeow.Client, lids []types.JID) (map[string]lookup.Registration, error) {
 	resp, err := r.conn.Query(ctx, conn.IQ{Namespace: "usync", Type: "get", Content: lookup.NamesQuery(conn.NewRequestID(client), lids)})
 	if err != nil {
 		return nil, translateRateLimit(err)

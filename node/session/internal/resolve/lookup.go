@@ -70,7 +70,7 @@ func translateRateLimit(err error) error {
 }
 
 // Save stores the LIDs of the accounts, so that messages to them need no query, and the forms of their numbers.
-func (l lookupSource) Save(ctx context.Context, found map[string]lookup.Person) error {
+func (l lookupSource) Save(ctx context.Context, found map[string]lookup.Registration) error {
 	client, err := l.recipients.conn.CurrentClient()
 	if err != nil {
 		return err

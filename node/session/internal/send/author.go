@@ -33,7 +33,7 @@ func (s *Sender) AuthorOf(ctx context.Context, chat types.JID, r account.Referen
 			err = target.senderRequiredError()
 		}
 		author = addr.Convert(people, target.author, resolve.UsesPhoneNumbers(client, chat))
-		mine = addr.SamePerson(people, author, people.Own)
+		mine = people.Same(people.Own, author)
 		return err
 	})
 	return author, mine, s.conn.CheckError(err)

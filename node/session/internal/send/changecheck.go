@@ -14,6 +14,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/message"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
 )
@@ -72,7 +73,7 @@ func (b *builder) checkUnlogged(ctx context.Context, people payload.People, chat
 		return fmt.Errorf("%w: %s is the ID of a %s event: use the ID of the original message",
 			account.ErrInvalidMessage, target.id, events[0].Name)
 	}
-	if !target.author.IsEmpty() && !addr.SamePerson(people, target.author, people.Own) {
+	if !target.author.IsEmpty() && !people.Same(people.Own, target.author) {
 		return nil
 	}
 	file, ok, err := b.store.File(ctx, target.id, people.Own.String())
@@ -85,7 +86,7 @@ func (b *builder) checkUnlogged(ctx context.Context, people payload.People, chat
 
 // checkLinkedNumber rejects a direct message from or to a previous number of the account, because the person's phone has it in another
 // chat. A group is the same chat for both numbers.
-func checkLinkedNumber(people payload.People, p *payload.Message) error {
+func checkLinkedNumber(people payload.People, p *message.Stored) error {
 	if !p.Group && p.Own != "" && p.Own != people.Own.User {
 		return fmt.Errorf("%w: message %s belongs to a number that the account was linked to before", account.ErrInvalidMessage, p.ID)
 	}
@@ -128,7 +129,7 @@ func checkChange(kind account.ChangeKind, chat types.JID, target *targetMessage)
 }
 
 // checkEditable checks that a message has the text or the caption that an edit replaces.
-func checkEditable(kind account.ChangeKind, p *payload.Message) error {
+func checkEditable(kind account.ChangeKind, p *message.Stored) error {
 	hasCaption := p.Type == "image" || p.Type == "video" || p.Type == "document"
 	switch {
 	case p.ViewOnce:
@@ -153,14 +154,14 @@ func checkEditable(kind account.ChangeKind, p *payload.Message) error {
 func (b *builder) checkStillShown(
 	ctx context.Context, client *whatsmeow.Client, people payload.People, chat types.JID, m *account.Message, target *targetMessage,
 ) error {
-	state, err := b.stateOf(ctx, people, chat, target)
-	target.shown = state.shown(target.stored)
+	state, err := b.applyChanges(ctx, people, chat, target)
+	target.shown = state.Content
 	switch {
 	case err != nil:
 		return err
-	case state.rejected:
+	case target.stored.Ack == account.AckError:
 		return fmt.Errorf("%w: message %s was never delivered", account.ErrInvalidMessage, target.id)
-	case len(state.deletedBy) == 0:
+	case !state.IsDeleted():
 		return nil
 	}
 	if m.Change != nil && m.Change.Kind == account.Revoke { // the deletion may be this request's earlier attempt, which must be able to finish
@@ -168,11 +169,18 @@ func (b *builder) checkStillShown(
 			return err
 		}
 	}
-	if slices.ContainsFunc(state.deletedBy, func(by types.JID) bool { return addr.SamePerson(people, by, target.author) }) {
-		return account.ErrMessageDeleted
+
+	var others []types.JID
+	for _, d := range state.Deletions {
+		if d.SameAuthor(&target.stored.Message) {
+			return account.ErrMessageDeleted
+		}
+		by, _ := types.ParseJID(d.From) // valid, because a node wrote it
+		others = append(others, by)
 	}
+
 	// Any member can send a deletion, but phones obey only admins. A forged one must not protect spam from a real one.
-	if byAdmin, err := b.rosters.HasAdmin(ctx, client, chat, state.deletedBy); err != nil || !byAdmin {
+	if byAdmin, err := b.rosters.HasAdmin(ctx, client, chat, others); err != nil || !byAdmin {
 		return err
 	}
 	return account.ErrMessageDeleted

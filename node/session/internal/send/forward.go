@@ -26,7 +26,7 @@ func (b *builder) buildForward(
 	}
 	c, info := &source.shown, forwardContext(&source)
 	original := new(waE2E.Message)
-	_ = proto.Unmarshal(source.protobuf, original) // the event has everything but the pictures of a preview
+	_ = proto.Unmarshal(source.stored.Entry.Message, original) // the event has everything but the pictures of a preview
 	body := payload.Classify(original).Body()
 	if _, isLive := body.(*waE2E.LiveLocationMessage); isLive {
 		return nil, fmt.Errorf("%w: a live location can't be forwarded", account.ErrInvalidMessage)

@@ -122,14 +122,14 @@ func (b *builder) readByAuthor(
 	if sender == "" && isDirect {
 		sender = chat.String()
 	}
-	toSelf := isDirect && addr.SamePerson(people, chat, people.Own)
+	toSelf := isDirect && people.Same(people.Own, chat)
 	byAuthor := make(map[types.JID][]types.MessageID)
 	for _, id := range m.IDs {
 		target, err := b.find(ctx, people, chat, account.Reference{ID: id, Sender: sender}, types.EmptyJID)
 		if err != nil {
 			return nil, err
 		}
-		if !toSelf && (target.mine || !target.otherAuthor.IsEmpty() && addr.SamePerson(people, target.otherAuthor, people.Own)) {
+		if !toSelf && (target.mine || !target.otherAuthor.IsEmpty() && people.Same(people.Own, target.otherAuthor)) {
 			continue
 		}
 		if err := target.mismatchError(); err != nil {

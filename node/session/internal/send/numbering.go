@@ -2,7 +2,6 @@ package send
 
 import (
 	"context"
-	"encoding/json"
 	"regexp"
 	"slices"
 	"strconv"
@@ -13,6 +12,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/message"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
 )
@@ -89,7 +89,7 @@ func (d *delivery) continueNumbering(ctx context.Context) error {
 
 // openButtons returns the chat's latest question if it has buttons, was sent within age, and has no answer. In a direct chat any message
 // is an answer; in a group only a choice is.
-func (d *delivery) openButtons(ctx context.Context, age time.Duration) (*payload.Message, error) {
+func (d *delivery) openButtons(ctx context.Context, age time.Duration) (*message.Stored, error) {
 	client, err := d.sender.conn.CurrentClient()
 	if err != nil {
 		return nil, account.ErrNotReady
@@ -99,14 +99,13 @@ func (d *delivery) openButtons(ctx context.Context, age time.Duration) (*payload
 	if err != nil {
 		return nil, err
 	}
-	for _, e := range events {
-		var p payload.Message
+	for _, p := range message.ParseAll(events) {
 		switch {
-		case json.Unmarshal(e.Payload, &p) != nil, !slices.Contains(chat, p.Chat):
+		case !slices.Contains(chat, p.Chat):
 		case !p.FromMe && (!p.Group || p.Choice != nil), p.Choices != nil && p.Choices.Kind != account.ButtonChoices:
 			return nil, nil
 		case p.Choices != nil:
-			return &p, nil
+			return p, nil
 		}
 	}
 	return nil, nil

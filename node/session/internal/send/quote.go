@@ -40,16 +40,16 @@ func (b *builder) quote(
 		return nil
 	}
 
-	state, err := b.stateOf(ctx, people, source, &target)
+	state, err := b.applyChanges(ctx, people, source, &target)
 	if err != nil {
 		return err
 	}
-	shown := state.shown(target.stored)
+	shown := state.Content
 	switch {
-	case len(state.deletedBy) > 0:
+	case state.IsDeleted():
 		info.QuotedMessage.Conversation = new("")
 		return nil
-	case state.edit == nil && r.Text != "" && shown.Media == nil && quotedWithoutText(&shown) == nil:
+	case state.Edit == nil && r.Text != "" && shown.Media == nil && quotedWithoutText(&shown) == nil:
 		return nil // the caller may choose the wording of a text that hasn't changed
 	}
 	if m := quotedWithoutText(&shown); m != nil {

@@ -2,13 +2,14 @@ package send
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/message"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
 )
@@ -19,11 +20,9 @@ type targetMessage struct {
 	author types.JID
 	mine   bool
 
-	stored   *payload.Message // nil if the event log doesn't have the message
-	sequence int64            // sequence number of the stored event
-	at       time.Time        // when the message was written; zero if that is unknown
-	protobuf []byte           // the message as it arrived; nil if it was sent through the API
-	shown    payload.Content  // the content after the latest edit; set only by checkStillShown
+	stored *message.Stored // nil if the event log doesn't have the message
+	at     time.Time       // when the message was written; zero if that is unknown
+	shown  payload.Content // the content after the latest edit; set only by checkStillShown
 
 	// If stored is nil, these fields say whether the log has the ID with other details than the caller gave.
 	otherChat   bool
@@ -55,25 +54,47 @@ func (b *builder) findInLog(ctx context.Context, people payload.People, chat typ
 	if err != nil {
 		return m, err
 	}
-	for _, event := range events {
-		var p payload.Message
-		if json.Unmarshal(event.Payload, &p) != nil || p.ID != r.ID {
-			continue
-		}
+	for _, p := range message.ParseAll(events) {
 		switch from, err := types.ParseJID(p.From); {
-		case err != nil:
-		case !belongsTo(people, chat, &p):
+		case err != nil, p.ID != r.ID:
+		case !p.Addresses().Is(addr.OfChat(people, chat, types.EmptyJID)):
 			m.otherChat = true
-			if p.Group && addr.SamePerson(people, from, chat) {
+			if p.Group && people.Same(from, chat) {
 				m.group, _ = types.ParseJID(p.Chat) // valid, because a node wrote it
 			}
-		case r.Sender != "" && !addr.SamePerson(people, from, m.author):
+		case r.Sender != "" && !people.Same(from, m.author):
 			m.otherAuthor = from
 		default:
-			return targetMessage{id: r.ID, author: from, stored: &p, sequence: event.Sequence, at: event.At, protobuf: event.Message}, nil
+			return targetMessage{id: r.ID, author: from, stored: p, at: p.Entry.At}, nil
 		}
 	}
 	return m, nil
+}
+
+// applyChanges reads the edits, deletions and receipts of a stored message. A change sent through the API counts only once WhatsApp has
+// acknowledged it, because a caller must be able to repeat a change that failed.
+func (b *builder) applyChanges(ctx context.Context, people payload.People, chat types.JID, m *targetMessage) (message.State, error) {
+	events, err := b.store.Changes(ctx, m.id, m.stored.Entry.Sequence)
+	if err != nil {
+		return message.State{}, err
+	}
+	changes := message.ParseAll(events)
+
+	isAccepted := func(e *message.Stored) bool { return e.Ack >= account.AckServer }
+	if pending := slices.DeleteFunc(append([]*message.Stored{m.stored}, changes...), isAccepted); len(pending) > 0 {
+		acks, err := b.store.Acks(ctx, message.OwnIDs(pending)...)
+		if err != nil {
+			return message.State{}, err
+		}
+		message.SetAcks(pending, acks)
+	}
+
+	if !m.stored.Group { // a change may have only the person's other address
+		m.stored.Complete(people.Identify(chat, types.EmptyJID))
+	} else if !m.mine {
+		m.stored.Complete(people.Identify(m.author, types.EmptyJID))
+	}
+	return message.Fold(m.stored, slices.DeleteFunc(changes, func(c *message.Stored) bool { return !isAccepted(c) })), nil
 }
 
 // assumeAuthor completes the result of findInLog. See find for the meaning of fallback.
@@ -87,7 +108,7 @@ func (m *targetMessage) assumeAuthor(people payload.People, chat, fallback types
 	default:
 		m.author = chat
 	}
-	m.mine = addr.SamePerson(people, m.author, people.Own)
+	m.mine = people.Same(people.Own, m.author)
 	return nil
 }
 
@@ -135,9 +156,4 @@ func possibleAuthors(people payload.People, chat, author types.JID) (jids []stri
 		}
 	}
 	return jids
-}
-
-// belongsTo reports whether a stored event belongs to a chat.
-func belongsTo(people payload.People, chat types.JID, p *payload.Message) bool {
-	return addr.SameChat(people, chat, p.Chat) || !p.Group && p.LID != nil && addr.SameChat(people, chat, *p.LID)
 }

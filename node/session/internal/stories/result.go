@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 )
 
 // reasons lists the reasons for leaving a person out. Stored results refer to their positions, so only append to it.
@@ -58,7 +59,7 @@ func (s *Service) describe(ctx context.Context, r result, to []string) account.P
 		}
 		entry := account.LeftOut{To: to[i], Reason: reasons[mark-markReason]}
 		if person, err := s.identify(ctx, to[i:i+1]); err == nil { // the status is posted, so the request must not fail now
-			entry.PersonID = account.PersonID{Phone: person[0].phone().User, LID: person[0].lid().String()}
+			entry.Person = address.Person{Phone: person[0].phone().User, LID: person[0].lid().String()}
 		}
 		posted.LeftOut = append(posted.LeftOut, entry)
 	}
