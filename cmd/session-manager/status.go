@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"strings"
 	"text/tabwriter"
 )
 
@@ -25,14 +26,15 @@ func (c *statusCmd) Run(ctx context.Context, s streams) error {
 	}
 	var cluster struct {
 		Nodes []struct {
-			Name      string `json:"name"`
-			State     string `json:"state"`
-			Address   string `json:"address"`
-			Alive     bool   `json:"alive"`
-			Sessions  int    `json:"sessions"`
-			Owned     int    `json:"owned"`
-			VouchedBy string `json:"vouched_by"`
-			Version   string `json:"version"`
+			Name         string `json:"name"`
+			State        string `json:"state"`
+			Address      string `json:"address"`
+			Alive        bool   `json:"alive"`
+			Sessions     int    `json:"sessions"`
+			Owned        int    `json:"owned"`
+			VouchedBy    string `json:"vouched_by"`
+			Version      string `json:"version"`
+			KeepRollback bool   `json:"keep_rollback"`
 		} `json:"nodes"`
 		Troubles []string `json:"troubles"`
 		Self     struct {
@@ -47,10 +49,14 @@ func (c *statusCmd) Run(ctx context.Context, s streams) error {
 	table := tabwriter.NewWriter(s.out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "NODE\tSTATE\tALIVE\tADDRESS\tSESSIONS\tOWNED\tVOUCHED BY\tVERSION")
 	sessions, owned := 0, 0
+	var keptBy []string
 	for _, n := range cluster.Nodes {
 		fmt.Fprintf(table, "%s\t%s\t%v\t%s\t%d\t%d\t%s\t%s\n",
 			n.Name, n.State, n.Alive, n.Address, n.Sessions, n.Owned, n.VouchedBy, cmp.Or(n.Version, "unknown"))
 		sessions, owned = sessions+n.Sessions, owned+n.Owned
+		if n.KeepRollback {
+			keptBy = append(keptBy, n.Name)
+		}
 	}
 	total := fmt.Sprintf("%d nodes", len(cluster.Nodes))
 	if len(cluster.Nodes) == 1 {
@@ -67,7 +73,9 @@ func (c *statusCmd) Run(ctx context.Context, s streams) error {
 		fmt.Fprintln(s.out, "TROUBLE on the responding node:", trouble)
 	}
 	if cluster.Rollback != nil {
-		cluster.Rollback.print(s.out)
+		cluster.Rollback.print(s.out, keptBy)
+	} else if len(cluster.Nodes) > 0 && cluster.Nodes[0].Version == "" {
+		fmt.Fprintln(s.out, "Versions and rollback: unknown (the responding node has release 1.0 or older)")
 	}
 	if cluster.Redundancy != nil {
 		cluster.Redundancy.print(s.out)
@@ -81,10 +89,10 @@ type rollbackStatus struct {
 	Kept     bool   `json:"kept"`
 }
 
-func (r rollbackStatus) print(out io.Writer) {
+func (r rollbackStatus) print(out io.Writer, keptBy []string) {
 	verdict := "no longer possible (see end-rollback in the audit log)"
 	if r.Kept {
-		verdict = "possible, and kept by --keep-rollback"
+		verdict = "possible, and kept by --keep-rollback on " + strings.Join(keptBy, ", ")
 	} else if r.Possible {
 		verdict = "possible, until a feature that needs this release is used"
 	}
