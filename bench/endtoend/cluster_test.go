@@ -49,8 +49,8 @@ func TestRequestsAtAnyNodeReachTheOwner(t *testing.T) {
 // The current owner of an account is killed and restarted three times.
 func TestKilledOwnerLosesNoMessage(t *testing.T) {
 	t.Parallel()
-	if !strings.HasPrefix(quickTest, t.Name()+"/") {
-		t.Fatal("quickTest must name this test, or the quick tier has no failover")
+	if !strings.HasPrefix(quickFailoverTest, t.Name()+"/") {
+		t.Fatal("quickFailoverTest must name this test, or the quick tier has no failover")
 	}
 
 	for _, store := range []string{cluster.Postgres, cluster.SQLite} {

@@ -6,5 +6,6 @@
 // cluster that other tests are using too. startCluster gives it a private cluster, which it may break. The test then
 // checks what callers and recipients saw, and that the emulator's referee found no violation.
 //
-// Tests run in parallel, and must not assume that anything happens quickly. All but one are in the full tier, so set TEST_FULL=1.
+// Tests run in parallel, and must not assume that anything happens quickly. The quick tier starts clusters only for a failover and for
+// the check of the OpenAPI document, so set TEST_FULL=1 for the others.
 package endtoend

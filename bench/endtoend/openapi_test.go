@@ -24,6 +24,7 @@ import (
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/eventschema"
 	"session-manager/node/cloudapi"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
@@ -89,80 +90,22 @@ func (s *apiSpec) check(request *http.Request, requestBody string, response *htt
 	var body any
 	documented := cmp.Or(route.Operation.Responses.Status(response.StatusCode), route.Operation.Responses.Default())
 	if media := documented.Value.Content["application/json"]; media != nil && json.Unmarshal(responseBody, &body) == nil {
-		if fields := undocumentedFields(openapi3.SchemaRefs{media.Schema}, body, ""); len(fields) > 0 {
-			slices.Sort(fields)
-			return "", fmt.Errorf("%s: the %d response has the undocumented fields %q",
-				route.Operation.OperationID, response.StatusCode, slices.Compact(fields))
+		if fields := eventschema.UndocumentedFields(media.Schema, body); len(fields) > 0 {
+			return "", fmt.Errorf("%s: the %d response has the undocumented fields %q", route.Operation.OperationID, response.StatusCode, fields)
 		}
 	}
 	return route.Operation.OperationID, nil
-}
-
-// undocumentedFields returns the paths of the fields in value that none of the schemas lists. The document itself allows such fields,
-// because clients must tolerate new ones. An object with arbitrary fields needs additionalProperties.
-func undocumentedFields(schemas openapi3.SchemaRefs, value any, path string) (paths []string) {
-	var items, additional openapi3.SchemaRefs
-	properties := make(map[string]openapi3.SchemaRefs)
-	for _, s := range matchingSchemas(schemas, value) {
-		if isFreeForm := s.AdditionalProperties.Has; isFreeForm != nil && *isFreeForm {
-			return nil
-		}
-		items = append(items, s.Items)
-		additional = append(additional, s.AdditionalProperties.Schema)
-		for name, property := range s.Properties {
-			properties[name] = append(properties[name], property)
-		}
-	}
-
-	switch value := value.(type) {
-	case []any:
-		for _, item := range value {
-			paths = append(paths, undocumentedFields(items, item, path+"[]")...)
-		}
-	case map[string]any:
-		for name, field := range value {
-			if known := slices.Concat(properties[name], additional); matchingSchemas(known, field) != nil {
-				paths = append(paths, undocumentedFields(known, field, path+"."+name)...)
-			} else {
-				paths = append(paths, path+"."+name)
-			}
-		}
-	}
-	return paths
-}
-
-// matchingSchemas returns the schemas that aren't nil, their parts, and the members of their unions that value matches.
-func matchingSchemas(schemas openapi3.SchemaRefs, value any) (all []*openapi3.Schema) {
-	differs := func(member *openapi3.SchemaRef) bool { return member.Value.VisitJSON(value) != nil }
-	for _, s := range schemas {
-		if s != nil {
-			members := slices.DeleteFunc(slices.Concat(s.Value.AnyOf, s.Value.OneOf), differs)
-			all = append(all, s.Value)
-			all = append(all, matchingSchemas(append(members, s.Value.AllOf...), value)...)
-		}
-	}
-	return all
-}
-
-// startInAnyTier starts two nodes with one account. Unlike startCluster, it doesn't skip the test in the quick tier.
-func startInAnyTier(t *testing.T) *fixture {
-	t.Helper()
-	takeSlot(t)
-	nodes := sharedCluster{options: cluster.Options{Nodes: 2, Dir: t.TempDir()}}
-	f := &fixture{Cluster: nodes.get(t), t: t, accounts: []ownership.Cliente{51}}
-	t.Cleanup(func() { f.must(f.Close()) })
-	logOnFailure(t, f.Cluster)
-
-	f.ana = f.addPhone("Ana")
-	f.pairAccounts()
-	return f
 }
 
 // The test requests every operation in the OpenAPI document at a node that doesn't own the account, and validates the
 // responses.
 func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	t.Parallel()
-	f := startInAnyTier(t)
+	if t.Name() != quickOpenAPITest {
+		t.Fatal("quickOpenAPITest must name this test, or the quick tier skips it")
+	}
+
+	f := startCluster(t, 1, cluster.Options{Nodes: 2, NodeArgs: []string{cluster.AllowPrivate, cluster.FilesPrivate}})
 	f.operations = new(sync.Map)
 	c := f.accounts[0]
 	n := f.nonOwner(c)

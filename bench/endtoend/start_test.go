@@ -27,13 +27,16 @@ const (
 // With cluster.Postgres, the cluster gets a new database on a server that is already running.
 const dedicatedPostgres = "dedicated postgres"
 
-// quickTest is the one test of this package that starts a cluster in the quick tier.
-const quickTest = "TestKilledOwnerLosesNoMessage/" + cluster.SQLite
+// These tests start a cluster in the quick tier.
+const (
+	quickFailoverTest = "TestKilledOwnerLosesNoMessage/" + cluster.SQLite
+	quickOpenAPITest  = "TestOpenAPIIsWhatNodesDo"
+)
 
-// requireTier puts all other tests into the full tier.
+// requireTier puts all other tests that need a cluster into the full tier.
 func requireTier(t *testing.T) {
 	t.Helper()
-	if t.Name() != quickTest {
+	if t.Name() != quickFailoverTest && t.Name() != quickOpenAPITest {
 		testbin.Full(t)
 	}
 }

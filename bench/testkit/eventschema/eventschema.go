@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 
 	"github.com/getkin/kin-openapi/openapi3"
@@ -70,53 +69,18 @@ func (s *Schema) Validate(body []byte) error {
 			return fmt.Errorf("%s doesn't match its schema: %w", name, err)
 		}
 	}
-	if fields := undocumented(schema, event, ""); len(fields) > 0 {
+	if fields := UndocumentedFields(schema.NewRef(), event); len(fields) > 0 {
 		return errors.New(name + " has undocumented fields: " + strings.Join(fields, ", "))
 	}
 	return nil
 }
 
-// undocumented returns the paths of the fields in value that the schema doesn't list. Setting additionalProperties to false can't do
-// this, because each part of an allOf would reject the fields of the others.
-func undocumented(schema *openapi3.Schema, value any, path string) (paths []string) {
-	switch value := value.(type) {
-	case []any:
-		for _, item := range value {
-			if schema.Items != nil {
-				paths = append(paths, undocumented(schema.Items.Value, item, path+"[]")...)
-			}
-		}
-	case map[string]any:
-		known := properties(schema)
-		for _, name := range slices.Sorted(maps.Keys(value)) {
-			if field := known[name]; field != nil {
-				paths = append(paths, undocumented(field.Value, value[name], path+"."+name)...)
-			} else if !isFreeForm(schema) {
-				paths = append(paths, path+"."+name)
-			}
-		}
-	}
-	return paths
-}
-
 // properties returns the properties of a schema and of the schemas that it is composed of.
 func properties(schema *openapi3.Schema) openapi3.Schemas {
 	all := make(openapi3.Schemas)
-	for _, part := range parts(schema) {
+	for _, part := range schema.AllOf {
 		maps.Copy(all, properties(part.Value))
 	}
 	maps.Copy(all, schema.Properties)
 	return all
-}
-
-// isFreeForm reports whether a schema explicitly allows any field.
-func isFreeForm(schema *openapi3.Schema) bool {
-	extra := schema.AdditionalProperties
-	return extra.Schema != nil || extra.Has != nil && *extra.Has ||
-		slices.ContainsFunc(parts(schema), func(part *openapi3.SchemaRef) bool { return isFreeForm(part.Value) })
-}
-
-// parts returns the schemas that a schema is composed of. Within an event, oneOf and anyOf only add null.
-func parts(schema *openapi3.Schema) openapi3.SchemaRefs {
-	return slices.Concat(schema.AllOf, schema.OneOf, schema.AnyOf)
 }
