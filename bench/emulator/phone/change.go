@@ -20,6 +20,7 @@ const (
 	typeEdit     = "edit"
 	typeRevoke   = "revoke"
 	typeVote     = "vote"
+	typeOption   = "option" // added to a poll
 	typePin      = "pin"
 	typeUnpin    = "unpin"
 )
@@ -79,6 +80,9 @@ func (p *Phone) readChange(n *node, sender types.JID, m *waE2E.Message) (*change
 		c.edited = unwrap(&edited)
 		if nested := c.edited.GetProtocolMessage().GetEditedMessage(); nested != nil {
 			c.edited = nested
+		}
+		if c.edited.PollAddOptionMessage != nil {
+			c.kind = typeOption
 		}
 	case *waE2E.PollUpdateMessage:
 		setTarget(typeVote, v.GetPollCreationMessageKey())
@@ -166,6 +170,11 @@ func (c *change) applyTo(m *Content, by string, numberOf func(types.JID) string)
 		if updated.Poll != nil && m.Poll != nil {
 			updated.Poll.Votes, updated.Poll.Tally = m.Poll.Votes, m.Poll.Tally
 			m.Poll = updated.Poll
+		}
+	case typeOption:
+		if m.Poll != nil {
+			m.Poll = new(*m.Poll)
+			m.Poll.Options = append(slices.Clip(m.Poll.Options), c.edited.GetPollAddOptionMessage().GetAddOption().GetOptionName())
 		}
 	case typeRevoke:
 		*m = Content{Type: m.Type, Revoked: true, Edited: m.Edited}

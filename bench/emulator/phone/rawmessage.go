@@ -38,7 +38,7 @@ func (p *Phone) composeRaw(msg *outgoing, w SendRequest) error {
 		return err
 	}
 	if w.Encrypted {
-		if err := p.encryptComment(inner); err != nil {
+		if err := p.encryptRaw(inner); err != nil {
 			return err
 		}
 	}
@@ -146,6 +146,32 @@ func addUnknownField(m *waE2E.Message, number protowire.Number) error {
 	content := protowire.AppendString(protowire.AppendTag(nil, 1, protowire.BytesType), "from a newer phone")
 	m.ProtoReflect().SetUnknown(protowire.AppendBytes(protowire.AppendTag(nil, number, protowire.BytesType), content))
 	return nil
+}
+
+// encryptRaw encrypts a comment, an added option, or the edit of a poll or an event, with the secret of its target message.
+func (p *Phone) encryptRaw(m *waE2E.Message) error {
+	key := m.GetProtocolMessage().GetKey()
+	content := m.GetProtocolMessage().GetEditedMessage()
+	kind := waE2E.SecretEncryptedMessage_POLL_EDIT
+	switch {
+	case m.PollAddOptionMessage != nil:
+		key = m.PollAddOptionMessage.GetPollCreationMessageKey()
+		content = m
+		kind = waE2E.SecretEncryptedMessage_POLL_ADD_OPTION
+	case content == nil:
+		return p.encryptComment(m)
+	case content.EventMessage != nil:
+		kind = waE2E.SecretEncryptedMessage_EVENT_EDIT
+	}
+
+	target, ok := p.find(key.GetID(), "")
+	if !ok {
+		return fmt.Errorf("%w: encrypted needs a change to a message that the phone knows", server.ErrBadInput)
+	}
+	payload, iv, err := p.encryptWithSecret(secretEdits[kind], messageKey{target.author.User, key.GetID()}, content)
+	m.Reset()
+	m.SecretEncryptedMessage = &waE2E.SecretEncryptedMessage{TargetMessageKey: key, SecretEncType: &kind, EncPayload: payload, EncIV: iv}
+	return err
 }
 
 // encryptComment encrypts a comment with the secret of its target message, as phones do in communities.

@@ -24,6 +24,8 @@ var secretEdits = map[waE2E.SecretEncryptedMessage_SecretEncType]string{
 	waE2E.SecretEncryptedMessage_MESSAGE_EDIT: "Message Edit",
 	waE2E.SecretEncryptedMessage_POLL_EDIT:    "Poll Edit",
 	waE2E.SecretEncryptedMessage_EVENT_EDIT:   "Event Edit",
+
+	waE2E.SecretEncryptedMessage_POLL_ADD_OPTION: "Poll Edit",
 }
 
 // encryptedPayload is a part of a message that is encrypted with another message's secret.

@@ -67,7 +67,7 @@ type SendRequest struct {
 	UnknownField protowire.Number      `json:"unknown_field,omitempty"`
 	// Options is the selection of a vote. An empty selection retracts the vote.
 	Options []string `json:"options,omitempty"`
-	// Encrypted encrypts an edit, or a comment in Raw, with the secret of its target message, as newer phones do.
+	// Encrypted encrypts an edit, or a comment or change in Raw, with the secret of its target message, as newer phones do.
 	Encrypted bool `json:"encrypted,omitempty"`
 	// Seconds is the duration of a pin: 86400, 604800 (the default) or 2592000.
 	Seconds uint32 `json:"seconds,omitempty"`
