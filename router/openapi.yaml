@@ -7136,6 +7136,7 @@ components:
         choices: {$ref: "#/components/schemas/OfferedChoices", description: "The `choices` of the request that sent the message."}
         display_text: {type: string, description: "The message as a phone shows it now, with lines in brackets for what isn't text."}
         edited: {anyOf: [{$ref: "#/components/schemas/ChatMessageEdit"}, {type: "null"}]}
+        unreadable_edit: {type: boolean, description: "`true` if the latest edit can't be read, so the content may be outdated."}
         revoked: {anyOf: [{$ref: "#/components/schemas/ChatMessageDeletion"}, {type: "null"}]}
         reactions: {type: array, description: Each person's latest reaction., items: {$ref: "#/components/schemas/ChatMessageReaction"}}
         poll_votes:
@@ -7167,12 +7168,15 @@ components:
         timestamp: {type: string, format: date-time}
     ChatMessageEdit:
       type: object
-      description: The latest version of an edited message.
+      description: The latest readable version of an edited message.
       required: [text, caption, timestamp]
       properties:
         text: {type: [string, "null"]}
         caption: {type: [string, "null"]}
         timestamp: {type: string, format: date-time}
+        poll: {$ref: "#/components/schemas/MessagePoll", description: "The current poll, including added options."}
+        event: {$ref: "#/components/schemas/MessageMeeting", description: The current calendar event.}
+        location: {$ref: "#/components/schemas/MessageLocation", description: The current place of the event.}
     ChatMessageList:
       type: object
       required: [messages, next_cursor]
@@ -11103,6 +11107,7 @@ components:
           properties:
             refers_to: {$ref: "#/components/schemas/QuotedMessage", description: The message that was edited.}
             type: {type: string, description: The type of the new content. Absent if the edit can't be decrypted.}
+            added_option: {type: string, description: The option that someone has added to a poll. Such an edit has no other content.}
     MessageRevokedPayload:
       description: The deletion of a message.
       allOf:

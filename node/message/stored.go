@@ -46,6 +46,9 @@ func (m *Stored) IsMessage() bool {
 	return name == account.EventMessage || name == account.EventSent || name == account.EventUndecryptable
 }
 
+// IsRejected reports whether WhatsApp has rejected the message or change, so that no phone has it.
+func (m *Stored) IsRejected() bool { return m.Ack == account.AckError }
+
 // OwnIDs returns the IDs of the account's own messages and changes, whose receipts SetAcks needs.
 func OwnIDs(list []*Stored) (ids []string) {
 	for _, m := range list {

@@ -53,7 +53,7 @@ func (m *Stored) targets(target *Stored) bool {
 	named := address.PersonAt(sender)
 
 	switch {
-	case m.Entry.Name == account.EventEdited, m.Entry.Name == account.EventRevoked && !inGroup:
+	case m.Entry.Name == account.EventEdited && m.AddedOption == "", m.Entry.Name == account.EventRevoked && !inGroup:
 		return byAuthor // only the author may make these changes
 	case sender == "":
 		return true

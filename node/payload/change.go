@@ -30,6 +30,7 @@ func (m *Message) DescribeClassified(c Classified, decrypted *waE2E.Message) (ev
 		}
 		m.RefersTo = m.reference(message.GetSecretEncryptedMessage().GetTargetMessageKey())
 		m.Content.read(decrypted, m.people)
+		m.AddedOption = decrypted.GetPollAddOptionMessage().GetAddOption().GetOptionName()
 		return account.EventEdited
 	case message.GetPollUpdateMessage() != nil:
 		m.RefersTo = m.reference(message.GetPollUpdateMessage().GetPollCreationMessageKey())

@@ -19,6 +19,8 @@ type Display struct {
 	Tally   map[string]int // a poll's votes, by option
 	Quoted  *Display       // the stored message that ReplyTo names; nil if its chat has none
 
+	UnreadableEdit bool // the content may be outdated
+
 	// A reader that shows the file or the quote in its own way needs no line for it.
 	OmitFile  bool
 	OmitQuote bool
@@ -126,7 +128,9 @@ func (d *Display) contextLines() (lines []string) {
 		lines = append(lines, d.Quote())
 	}
 
-	if d.Edited {
+	if d.UnreadableEdit {
+		lines = append(lines, label("Earlier version", "only the phone can show the latest edit"))
+	} else if d.Edited {
 		lines = append(lines, label("Edited"))
 	}
 	return lines
@@ -150,6 +154,8 @@ func (d *Display) contentLines() (lines []string) {
 		lines = append(lines, label(name, d.Invite.Name))
 	case d.Poll != nil:
 		lines = append(lines, label(name, d.Poll.Name))
+	case d.AddedOption != "":
+		lines = append(lines, label("Added option", d.AddedOption))
 	case d.Form != nil:
 		lines = append(lines, label("Completed form"), d.Form.Response)
 	case name == "", d.Location != nil, len(d.Contacts) > 0, d.Media != nil && d.Media.Type == "": // these are named below

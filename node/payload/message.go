@@ -38,6 +38,8 @@ type Message struct {
 	SentBy string          `json:"sent_by,omitempty"` // the name of the API key
 	Choice *account.Choice `json:"choice,omitempty"`  // the option that the sender tapped, or that the text names
 
+	AddedOption string `json:"added_option,omitempty"` // what an edit adds to a poll; such an edit has no other content
+
 	Broadcast   bool        `json:"broadcast,omitempty"`    // one recipient's copy of the account's message to a broadcast list
 	FullHistory bool        `json:"full_history,omitempty"` // imported at linking, with the setting history at full
 	HistoryAck  account.Ack `json:"history_ack,omitempty"`  // the delivery status of the account's message when it was imported

@@ -116,6 +116,7 @@ func (r Reader) loadForDisplay(ctx context.Context, c ownership.Cliente, sequenc
 func (m *Message) display() *payload.Display {
 	d := &payload.Display{Message: m.stored.Message, Edited: m.state.Edit != nil, Deleted: m.state.IsDeleted()}
 	d.Content = m.state.Content
+	d.UnreadableEdit = m.state.UnreadableEdit
 
 	d.Tally = make(map[string]int)
 	for _, v := range m.state.Votes {

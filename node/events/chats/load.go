@@ -157,7 +157,7 @@ func (r Reader) render(
 	}
 
 	fields := fieldsOf(stored, &m.state)
-	if stored.Ack == account.AckError {
+	if stored.IsRejected() {
 		fields.Error, err = r.Log.Rejection(ctx, c, stored.ID)
 	}
 	m.JSON = fields.appendTo(stored.Entry.Payload)

@@ -19,13 +19,18 @@ type stateFields struct {
 	Ack       *account.Ack   `json:"ack"` // nil for an incoming message
 	AckName   *string        `json:"ack_name"`
 
-	Error *account.Rejection `json:"error,omitempty"`
+	UnreadableEdit bool               `json:"unreadable_edit,omitempty"`
+	Error          *account.Rejection `json:"error,omitempty"`
 }
 
 type edit struct {
 	Text    *string `json:"text"`
 	Caption *string `json:"caption"`
 	At      string  `json:"timestamp"`
+
+	Poll     *payload.Poll     `json:"poll,omitempty"`
+	Event    *payload.Meeting  `json:"event,omitempty"`
+	Location *payload.Location `json:"location,omitempty"`
 }
 
 type revoke struct {
@@ -49,9 +54,10 @@ type vote struct {
 
 // fieldsOf returns the API form of a message's state.
 func fieldsOf(m *message.Stored, state *message.State) stateFields {
-	f := stateFields{Reactions: []reaction{}}
+	f := stateFields{Reactions: []reaction{}, UnreadableEdit: state.UnreadableEdit}
 	if e := state.Edit; e != nil {
-		f.Edited = &edit{e.Text, e.Caption, e.At}
+		c := &state.Content
+		f.Edited = &edit{c.Text, c.Caption, e.At, c.Poll, c.Event, c.Location}
 	}
 	if state.IsDeleted() {
 		first := state.Deletions[len(state.Deletions)-1]

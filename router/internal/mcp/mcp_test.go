@@ -56,6 +56,8 @@ func TestMessagesAreShownAsOnAPhone(t *testing.T) {
 			`"from":"me",TIME,"text":"a","reactions":["👍"],"status":"delivered"`},
 		{`"type":"image","caption":"old","lid":"7@lid","edited":{"text":null,"caption":"new"},"media":{"mimetype":"image/png","url":"/x"}`,
 			`"from":"7@lid",TIME,"type":"image","text":"new","edited":true,"file":{"mimetype":"image/png"}`},
+		{`"type":"poll","lid":"7@lid","poll":{"name":"old"},"edited":{"poll":{"name":"new"}}`,
+			`"from":"7@lid",TIME,"type":"poll","edited":true,"details":{"poll":{"name":"new"}}`},
 		{`"type":"location","caption":"a","phone":"1","location":{},"media":{},"edited":{"text":"b"},"revoked":{"from":"1"}`,
 			`"from":"1",TIME,"deleted":true`},
 		{`"type":"text","phone":"1","text":"` + strings.Repeat("ñ", 31) + `"`,

@@ -35,7 +35,10 @@ type storedMessage struct {
 		fileInfo
 		Thumbnail bool
 	}
-	Edited    *struct{ Text, Caption string }
+	Edited *struct {
+		Text, Caption         string
+		Poll, Event, Location json.RawMessage
+	}
 	Revoked   *struct{}
 	Reactions []struct{ Emoji string }
 	Votes     []struct{ Options []string } `json:"poll_votes"`
@@ -108,8 +111,12 @@ func (m *storedMessage) view(limit int) message {
 		v.Type = m.Type
 	}
 	whole := cmp.Or(m.Text, m.Caption)
+	current := m.details
 	if v.Edited = m.Edited != nil; v.Edited {
 		whole = cmp.Or(m.Edited.Text, m.Edited.Caption)
+		current.Poll = m.Edited.Poll
+		current.Event = m.Edited.Event
+		current.Location = m.Edited.Location
 	}
 	v.Text = shorten(whole, limit)
 	v.Truncated = len(v.Text) < len(whole)
@@ -118,7 +125,7 @@ func (m *storedMessage) view(limit int) message {
 		v.Truncated = v.Truncated || len(v.Display) < len(m.DisplayText)
 	}
 
-	if extra := encode(m.details); utf8.RuneCount(extra) > limit {
+	if extra := encode(current); utf8.RuneCount(extra) > limit {
 		v.Truncated = true
 	} else if string(extra) != "{}" {
 		v.Details = extra

@@ -10,7 +10,7 @@ import {Buttons, Cards} from "./cards.js";
 import {absence, senderName, summary} from "./labels.js";
 import {RichText} from "./richtext.js";
 import {plainText} from "./text.js";
-import {textBelowCards} from "./timeline.js";
+import {textBelowCards, withCurrentCards} from "./timeline.js";
 
 /** @import {ChatMessage as Message} from "#api" */
 
@@ -66,7 +66,7 @@ export function Bubble(props) {
         <p class=${showsSender && startsRun ? "inbox-sender" : "visually-hidden"}>
           <bdi class="truncate">${senderName(m)}</bdi>${showsSender && m.name && m.phone && html` <small>${formatPhone(m.phone)}</small>`}
         </p>
-        <${Content} ...${props} />
+        <${Content} ...${props} message=${withCurrentCards(m)} />
         <p class="inbox-meta">
           ${m.origin && html`<span class="inbox-origin">${origins[m.origin] ?? m.origin} ·</span>`}
           ${m.sent_by && html`<span class="inbox-key truncate" title=${m.sent_by}>${m.sent_by}</span> ·`}
@@ -100,6 +100,8 @@ function Content({message: m, quoted, isTarget, context}) {
   };
   return html`
     ${m.forwarded && html`<small class="inbox-note"><${Icon} name="arrow-right" /> ${t("Forwarded")}</small>`}
+    ${m.unreadable_edit &&
+      html`<small class="inbox-note"><${Icon} name="alert" /> ${t("Only the phone can show the latest edit.")}</small>`}
     ${m.reply_to && html`<${Quote} quote=${m.reply_to} quoted=${quoted} context=${context} />`}
     ${m.media && html`<${Attachment} client=${context.client} message=${m} media=${m.media} />`}
     <${Cards} message=${m} linkTo=${context.linkTo} nameOf=${context.nameOf} />

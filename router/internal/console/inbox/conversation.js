@@ -21,6 +21,8 @@ export class Conversation extends Store {
   optOut = null;
   /** @type {Set<string>} The IDs of messages that events have changed. */
   #changedIDs = new Set();
+  /** The message that each change refers to, which must be read again if WhatsApp rejects the change. @type {Map<string, string>} */
+  #targetIDs = new Map();
   /** @type {Set<string>} The IDs on the newest page, which a refresh brings up to date without further requests. */
   #newestIDs = new Set();
   #client;
@@ -62,8 +64,9 @@ export class Conversation extends Store {
     // Until a chat has a message, its other addresses are unknown, so any event may concern it.
     if (this.messages.items.length > 0 && !this.is(payload)) return;
     this.stale = true;
+    if (payload.id && payload.refers_to) this.#targetIDs.set(payload.id, payload.refers_to.id);
     const id = payload.ack === undefined ? payload.refers_to?.id : payload.id;
-    if (id) this.#changedIDs.add(id);
+    if (id) this.#changedIDs.add(this.#targetIDs.get(id) ?? id);
   }
 
   async refresh() {

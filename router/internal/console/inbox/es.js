@@ -33,6 +33,7 @@ export default {
   "Draft": "Borrador",
   "Earlier message": "Mensaje anterior",
   "Edited": "Editado",
+  "Only the phone can show the latest edit.": "Solo el teléfono puede mostrar la última edición.",
   "Enlarge": "Ampliar",
   "Enter a phone number with its country code, such as {example}.": "Escribe un número de teléfono con su código de país, como {example}.",
   "Event|calendar": "Evento",

@@ -3,7 +3,7 @@ import {formatClock, formatDate, formatPhone, isSameDay} from "../lib/format.js"
 import {t} from "../lib/i18n.js";
 import {isGroup, phoneOf} from "./addresses.js";
 import {plainText} from "./text.js";
-import {currentText, isViewOnce} from "./timeline.js";
+import {currentText, isViewOnce, withCurrentCards} from "./timeline.js";
 
 /** @import {Chat, ChatMessage as Message} from "#api" */
 
@@ -82,6 +82,7 @@ export function summary(m) {
   const absent = absence(m);
   if (absent) return {icon: absent.icon, text: absent.label};
   const kind = kindOf(m);
-  const title = m.media?.filename ?? m.poll?.name ?? m.location?.name ?? m.contacts?.[0]?.name ?? m.choice?.title ?? m.event?.name;
+  const {poll, location, event} = withCurrentCards(m);
+  const title = m.media?.filename ?? poll?.name ?? location?.name ?? m.contacts?.[0]?.name ?? m.choice?.title ?? event?.name;
   return {icon: kind?.icon, text: plainText(currentText(m).slice(0, 300)) || title || kind?.label || ""};
 }

@@ -77,6 +77,10 @@ export function profileNames(messages) {
  */
 export const currentText = m => m.revoked ? "" : m.edited?.text ?? m.edited?.caption ?? m.text ?? m.caption ?? "";
 
+/** withCurrentCards returns a message with the poll or event of its latest edit. @param {Message} m @returns {Message} */
+export const withCurrentCards = m =>
+  m.edited?.poll || m.edited?.event ? {...m, poll: m.edited.poll, event: m.edited.event, location: m.edited.location} : m;
+
 /**
  * textBelowCards returns a message's text without what its cards already show. The API repeats a card's title in the text, for
  * clients that read nothing else.
