@@ -21,9 +21,9 @@ func (acct *fakeAccount) matching(keep func(e account.Event) bool) (list []accou
 	return list, nil
 }
 
-func (acct *fakeAccount) Changes(_ context.Context, _ string, after int64) ([]account.Event, error) {
+func (acct *fakeAccount) Changes(_ context.Context, _ string, _ int64) ([]account.Event, error) {
 	return acct.matching(func(e account.Event) bool {
-		return e.Sequence > after && (e.Name == account.EventEdited || e.Name == account.EventRevoked)
+		return e.Name == account.EventEdited || e.Name == account.EventRevoked
 	})
 }
 

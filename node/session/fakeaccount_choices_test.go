@@ -53,3 +53,8 @@ func (acct *fakeAccount) Choices(ctx context.Context, id string) (*account.Choic
 	err = json.Unmarshal(list[0].Payload, &r)
 	return r.Choices, err
 }
+
+func (acct *fakeAccount) PutQuestion(_ context.Context, chat string, q account.Question) error {
+	acct.update(func() { acct.questions[chat] = q })
+	return nil
+}

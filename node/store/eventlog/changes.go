@@ -22,8 +22,8 @@ const (
 // maxChanges limits the edits and deletions of a message that Changes returns. Deletions take precedence.
 const maxChanges = 100
 
-// Changes returns the edits and deletions that refer to a message ID and were stored after a sequence number, newest first. The caller
-// must check each event's chat and author. The error is account.ErrIndexing if some of those events haven't been indexed yet.
+// Changes returns the edits and deletions that refer to a message ID, newest first. Some may precede a message that had to be resent. The
+// caller must check each event's chat and author. The error is account.ErrIndexing unless the events after a sequence number are indexed.
 func (r *MessageReader) Changes(ctx context.Context, id string, after int64) ([]account.Event, error) {
 	c := r.guard.Hold.Cliente()
 	return r.readIndexed(ctx, func(ctx context.Context) ([]account.Event, bool, error) {
@@ -34,7 +34,7 @@ func (r *MessageReader) Changes(ctx context.Context, id string, after int64) ([]
 		if err != nil {
 			return nil, false, err
 		}
-		list, err := r.eventsAt(ctx, slices.DeleteFunc(sequences, func(n int64) bool { return n <= after }))
+		list, err := r.eventsAt(ctx, sequences)
 		return list, true, err
 	})
 }

@@ -35,9 +35,9 @@ func TestChangesOfAMessage(t *testing.T) {
 		}
 		insertEvent(t, s, 50_000, account.EventRevoked, `{"chat":"1@lid","refers_to":{"id":"MM"}}`, 0)
 		storetest.CompleteIndex(t, s)
-		storetest.ExpectSequences(t, 45_000, 20_000, 10_002, 3)(a.Messages.Changes(ctx, "M", 2))
-		storetest.ExpectSequences(t, 45_000)(a.Messages.Changes(ctx, "M", 44_000))
-		storetest.ExpectSequences(t)(a.Messages.Changes(ctx, "M", 46_000))
+		for _, message := range []int64{2, 44_000, 46_000} {
+			storetest.ExpectSequences(t, 45_000, 20_000, 10_002, 3, 1)(a.Messages.Changes(ctx, "M", message))
+		}
 	})
 }
 

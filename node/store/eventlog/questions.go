@@ -108,8 +108,12 @@ func (qs *Questions) RecordSend(ctx context.Context, send *account.Send) error {
 	if err := qs.EndQuestion(ctx, send.Chat[:]...); err != nil || send.Annotations.Choices == nil {
 		return err
 	}
-	q := account.Question{MessageID: send.MessageID, AskedAt: time.Now()}
-	if _, err := qs.guard.ExecChecked(ctx, putQuestionSQL, send.Chat[0], q.MessageID, database.Micros(q.AskedAt)); err != nil {
+	return qs.PutQuestion(ctx, send.Chat[0], account.Question{MessageID: send.MessageID, AskedAt: time.Now()})
+}
+
+// PutQuestion makes q the open question in a chat.
+func (qs *Questions) PutQuestion(ctx context.Context, chat string, q account.Question) error {
+	if _, err := qs.guard.ExecChecked(ctx, putQuestionSQL, chat, q.MessageID, database.Micros(q.AskedAt)); err != nil {
 		return err
 	}
 	qs.mu.Lock()
@@ -117,9 +121,9 @@ func (qs *Questions) RecordSend(ctx context.Context, send *account.Send) error {
 	if qs.questions == nil {
 		qs.questions = make(map[string]account.Question)
 	}
-	qs.questions[send.Chat[0]] = q
+	qs.questions[chat] = q
 	if len(qs.questions) > MaxQuestions {
-		oldest, since := send.Chat[0], q.AskedAt
+		oldest, since := chat, q.AskedAt
 		for address, other := range qs.questions {
 			if other.AskedAt.Before(since) {
 				oldest, since = address, other.AskedAt

@@ -47,8 +47,10 @@ func (rc *Receiver) matchChoice(ctx context.Context, written time.Time, event st
 	}
 	return rc.conn.Persist(func() error {
 		q, err := rc.readQuestion(ctx, latest)
-		p.Choice = q.choose(*p.Text)
-		return err
+		if err != nil {
+			return err
+		}
+		return rc.setChoice(ctx, p, q.choose(*p.Text))
 	})
 }
 
@@ -62,15 +64,16 @@ func (rc *Receiver) matchQuotedChoice(ctx context.Context, p *payload.Message, l
 		return err
 	}
 	if option, ok := chosenOption(choices, *p.Text); ok {
-		p.Choice = &account.Choice{Kind: choices.Kind, Option: option, MessageID: id}
-		return nil
+		return rc.setChoice(ctx, p, &account.Choice{Kind: choices.Kind, Option: option, MessageID: id})
 	}
 	q, err := rc.readQuestion(ctx, latest)
 	if err == nil && !slices.Contains(q.messages, id) {
 		q, err = rc.readQuestion(ctx, id)
 	}
-	p.Choice = q.choose(*p.Text)
-	return err
+	if err != nil {
+		return err
+	}
+	return rc.setChoice(ctx, p, q.choose(*p.Text))
 }
 
 // matchTap turns a tap on a button of the account's question into a text whose choice is the option as it was offered. The tap itself has
@@ -81,8 +84,9 @@ func (rc *Receiver) matchTap(ctx context.Context, p *payload.Message) error {
 		return err
 	}
 	if i := slices.IndexFunc(choices.Options, func(o account.Option) bool { return o.ID == p.Choice.ID }); i >= 0 {
-		p.Choice = &account.Choice{Kind: choices.Kind, Option: choices.Options[i], MessageID: p.ReplyTo.ID}
-		p.Type, p.Text = "text", &p.Choice.Title
+		p.Type = "text"
+		p.Text = &choices.Options[i].Title
+		return rc.setChoice(ctx, p, &account.Choice{Kind: choices.Kind, Option: choices.Options[i], MessageID: p.ReplyTo.ID})
 	}
 	return nil
 }

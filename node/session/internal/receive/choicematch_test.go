@@ -51,3 +51,22 @@ func TestAnswersAreFoldedLikeKeywords(t *testing.T) {
 		}
 	}
 }
+
+func TestEditKeepsOnlyUnchangedOptions(t *testing.T) {
+	for _, c := range []struct {
+		original, current string
+		want              bool
+	}{
+		{"Wen?\n1. Monday", "When?\n*1)* Monday\n2) Friday", true},
+		{"1. Monday", "1. Monday next week", false},
+		{"1. Monday", "11. Monday", false},
+		{"1. 🔴", "1. 🔵", false},
+		{"Monday\n1. 10:00\nTuesday\n2. 10:00", "Tuesday\n1. 10:00", false},
+		{"Reply 1 for Monday", "Reply 1 for Monday", true},
+		{"Reply 1 for Monday", "Reply 1 for Friday", false},
+	} {
+		if got := keepsOption(c.original, c.current, 1, false); got != c.want {
+			t.Errorf("%q edited to %q: got %t", c.original, c.current, got)
+		}
+	}
+}

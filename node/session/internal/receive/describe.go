@@ -43,13 +43,21 @@ func (rc *Receiver) nameVotes(ctx context.Context, people payload.People, p *pay
 	if err != nil && !errors.Is(err, account.ErrIndexing) { // waiting for the index would hold up all later messages
 		return rc.conn.Persist(func() error { return err })
 	}
-	var options []string // of every poll with that ID: the hashes decide which ones were chosen
-	for _, poll := range message.ParseAll(stored) {
-		if poll.Poll != nil {
-			options = append(options, poll.Poll.Options...)
+
+	for _, poll := range message.ParseAll(stored) { // if several polls have that ID, the hashes decide
+		if poll.Poll == nil {
+			continue
 		}
+		if p.NameVotes(poll.Poll.Options); p.Options != nil {
+			break
+		}
+
+		state, err := rc.readState(ctx, poll, p)
+		if err != nil {
+			return rc.conn.Persist(func() error { return err })
+		}
+		p.NameVotes(state.Content.Poll.Options)
 	}
-	p.NameVotes(options)
 	return true
 }
 

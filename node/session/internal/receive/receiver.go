@@ -25,6 +25,7 @@ import (
 
 // Store stores incoming messages and receipts, and reads the messages that they refer to.
 type Store interface {
+	send.ChangeStore
 	// PutIncoming stores an incoming event. Duplicates are ignored. It fails with ErrValueRejected or
 	// ErrStoreUnavailable.
 	PutIncoming(ctx context.Context, in account.Incoming) error

@@ -99,7 +99,7 @@ func (s *Sender) sendItems(
 			item, err = d.run(ctx)
 		}
 		if err != nil {
-			d.recordFailure(err)
+			d.recordFailure(ctx, err)
 			d.pauseNewChats()
 			return account.Sent{}, incompleteAlbum(fmt.Errorf("items[%d]: %w", i, err))
 		}

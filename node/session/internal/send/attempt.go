@@ -31,6 +31,9 @@ type attemptResult struct {
 	stored    bool // the send and its ratchets were stored, so a frame may have been transmitted
 	duplicate bool // the key already had a stored send, so nothing was transmitted
 	err       error
+
+	chat     string           // the chat's first address
+	question account.Question // the open question that the message closes
 }
 
 // attempt hands the message to whatsmeow once, and returns by the deadline. If reserve is set, the send is stored under
@@ -67,6 +70,8 @@ func (s *Sender) attempt(to types.JID, content *waE2E.Message, send account.Send
 		send.EventName, send.Event = name, string(event)
 		if name == account.EventSent {
 			s.indicators.endInChat(errReplaced, send.Chat[:])
+			res.chat = send.Chat[0]
+			res.question = s.store.Question(send.Chat[:]...)
 		}
 		if err = s.encryptReaction(ctx, client, res.to, message); err != nil {
 			return err

@@ -159,7 +159,7 @@ func (b *builder) checkStillShown(
 	switch {
 	case err != nil:
 		return err
-	case target.stored.Ack == account.AckError:
+	case target.stored.IsRejected():
 		return fmt.Errorf("%w: message %s was never delivered", account.ErrInvalidMessage, target.id)
 	case !state.IsDeleted():
 		return nil

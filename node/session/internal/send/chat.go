@@ -152,7 +152,7 @@ func (c *chatMessage) Explain(ctx context.Context, err error) error {
 
 	err = c.sender.limits.Explain(ctx, err)
 	c.pauseNewChats()
-	c.recordFailure(err)
+	c.recordFailure(ctx, err)
 	return err
 }
 

@@ -52,6 +52,19 @@ func withShownNumbers(choices *account.Choices, text string) *account.Choices {
 	return &shown
 }
 
+// MenuLabels returns what the numbered lines of a text say, by their number.
+func MenuLabels(text string) map[int]string {
+	labels := make(map[int]string)
+	for line := range strings.Lines(text) {
+		if found := menuLine.FindStringSubmatch(line); found != nil {
+			number, _ := strconv.Atoi(found[1])
+			_, label, _ := strings.Cut(line, found[1])
+			labels[number] += strings.Trim(label, " \r\n*_.)]-–\ufe0f\u20e3")
+		}
+	}
+	return labels
+}
+
 // continueNumbering renumbers the options of a button message that continues a question. The caller holds the send
 // lock, so the previous part is already stored.
 func (d *delivery) continueNumbering(ctx context.Context) error {

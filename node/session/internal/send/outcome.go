@@ -97,9 +97,9 @@ func (p *pipeline) counts(label string) account.MessageCounts {
 	return account.MessageCounts{}
 }
 
-// recordAck queues a receipt with the server's verdict on a transmitted message. It does nothing if the outcome is
-// unknown.
-func (s *Sender) recordAck(res attemptResult, id types.MessageID, err error) {
+// recordAck queues a receipt with the server's verdict on a transmitted message. It does nothing, and returns false, if the
+// outcome is unknown.
+func (s *Sender) recordAck(res attemptResult, id types.MessageID, err error) bool {
 	r := account.Receipt{MessageIDs: []string{id}, Ack: account.AckServer, At: res.sent.Timestamp, Group: res.to.Server == types.GroupServer}
 	var rejection *account.RejectedError
 	switch {
@@ -109,9 +109,10 @@ func (s *Sender) recordAck(res attemptResult, id types.MessageID, err error) {
 	case errors.Is(err, account.ErrNoRecipientDevice):
 		r.Ack, r.At = account.AckError, time.Now()
 	default:
-		return
+		return false
 	}
 	s.store.RecordReceipt(addr.InReceipt(r, res.people, res.to, types.EmptyJID))
+	return true
 }
 
 // OutcomeLabels returns every label under which a send can be counted.

@@ -1,6 +1,7 @@
 package send
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,6 +32,7 @@ type delivery struct {
 	// maybeArrived reports whether WhatsApp may have accepted one of this request's attempts. Unlike maybeSent, it ignores earlier requests.
 	maybeArrived bool
 
+	closed    account.Question       // the chat's open question before the message
 	failure   *attemptResult         // the last attempt, if it was transmitted and failed
 	rejection *account.RejectedError // WhatsApp's response to the last attempt, if that was a rejection
 }
@@ -55,6 +57,7 @@ func (d *delivery) run(ctx context.Context) (account.Sent, error) {
 		}
 		res := d.sender.attempt(d.to, d.content, d.send, !d.stored, deadline)
 		d.stored = d.stored || res.stored || res.duplicate
+		d.closed = cmp.Or(d.closed, res.question)
 		if res.stored && conn.MessageErrorCode(res.err) == 0 && !errors.Is(res.err, account.ErrNoRecipientDevice) {
 			d.maybeArrived = true
 		}
@@ -74,6 +77,7 @@ func (d *delivery) run(ctx context.Context) (account.Sent, error) {
 			d.content = withoutButtons(d.content)
 		case d.refreshLID(ctx, res):
 		case !conn.IsDisconnect(res.err) || d.sender.conn.Context().Err() != nil:
+			d.reopenQuestion(ctx, res)
 			return account.Sent{}, d.explainGroupError(ctx, d.finalError(res))
 		default: // the connection broke; resending under the same ID is safe whether or not this attempt arrived
 			d.maybeSent = d.maybeSent || res.stored
@@ -143,13 +147,31 @@ func (d *delivery) pauseNewChats() {
 	}
 }
 
-// recordFailure reports the last attempt in a message.ack event, if it was transmitted and failed with err.
-func (d *delivery) recordFailure(err error) {
+// recordFailure reports the last attempt in a message.ack event, if it was transmitted and failed with err. It waits until the event is
+// stored, because chats show a change as done until then.
+func (d *delivery) recordFailure(ctx context.Context, err error) {
 	if res := d.failure; res != nil {
 		if rejection, ok := errors.AsType[*account.RejectedError](err); ok {
 			res.err = rejection
 		}
-		d.sender.recordAck(*res, d.send.MessageID, res.err)
+		if d.sender.recordAck(*res, d.send.MessageID, res.err) {
+			ctx, cancel := context.WithTimeout(ctx, receiptTimeout)
+			defer cancel()
+			_ = d.sender.store.WaitForReceipts(ctx) // the receipt stays queued
+		}
+	}
+}
+
+// receiptTimeout limits how long a slow database delays the response to a rejected message.
+const receiptTimeout = 2 * time.Second
+
+// reopenQuestion restores the question that a rejected message has closed, since that is still the last message on the recipient's phone.
+func (d *delivery) reopenQuestion(ctx context.Context, res attemptResult) {
+	if d.closed.MessageID == "" || !res.stored || d.maybeArrived {
+		return
+	}
+	if err := d.sender.store.PutQuestion(ctx, res.chat, d.closed); err != nil {
+		d.sender.conn.Log.Warn("reopening a question failed", "err", err)
 	}
 }
 

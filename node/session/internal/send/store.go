@@ -15,6 +15,12 @@ type Store interface {
 	MarkAcked(key string, at time.Time)
 	// RecordReceipt queues a receipt for messages that the account has sent. It doesn't block.
 	RecordReceipt(r account.Receipt)
+	// WaitForReceipts returns nil once the queued receipts are stored.
+	WaitForReceipts(ctx context.Context) error
+	// Question returns the open question in a chat, which may have several addresses, or the zero Question. It reads only from memory.
+	Question(chat ...string) account.Question
+	// PutQuestion makes q the open question in a chat.
+	PutQuestion(ctx context.Context, chat string, q account.Question) error
 	// Choices returns the choices that a sent message offers, or nil. It queries the database only if the ID marks the
 	// message as annotated.
 	Choices(ctx context.Context, messageID string) (*account.Choices, error)
@@ -33,19 +39,24 @@ type RatchetStore interface {
 
 // MessageStore reads the earlier messages that a new one refers to.
 type MessageStore interface {
+	ChangeStore
 	// Messages returns the stored messages with an ID: the account's own first, then the oldest. people are the JIDs of likely
 	// senders. It fails with ErrIndexing if it finds nothing while older events are being indexed.
 	Messages(ctx context.Context, id string, people ...string) ([]account.Event, error)
 	// EventsWithID returns the events of any kind whose own message ID is id, and that were sent through the API or by one of these people.
 	EventsWithID(ctx context.Context, id string, people ...string) ([]account.Event, error)
-	// Changes returns the edits and deletions after a sequence number that may refer to a message ID, newest first. It fails with
-	// ErrIndexing if some of those events are still being indexed.
-	Changes(ctx context.Context, id string, after int64) ([]account.Event, error)
-	// Acks returns the delivery state of messages that the account has sent. A message without any receipt is omitted.
-	Acks(ctx context.Context, ids ...string) (map[string]account.Ack, error)
 	// File returns the file of the message with an ID from one of these people, each a JID, or from any sender. The
 	// account's own message wins, otherwise the oldest. ok is false if there is none.
 	File(ctx context.Context, id string, people ...string) (f account.FileRecord, ok bool, err error)
+}
+
+// ChangeStore reads what has happened to a stored message.
+type ChangeStore interface {
+	// Changes returns the edits and deletions that may refer to a message ID, newest first. It fails with ErrIndexing if events after a
+	// sequence number are still being indexed.
+	Changes(ctx context.Context, id string, after int64) ([]account.Event, error)
+	// Acks returns the delivery state of messages that the account has sent. A message without any receipt is omitted.
+	Acks(ctx context.Context, ids ...string) (map[string]account.Ack, error)
 }
 
 // FailureReporter reports the store failures that whatsmeow doesn't pass on.

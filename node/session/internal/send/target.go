@@ -74,19 +74,9 @@ func (b *builder) findInLog(ctx context.Context, people payload.People, chat typ
 // applyChanges reads the edits, deletions and receipts of a stored message. A change sent through the API counts only once WhatsApp has
 // acknowledged it, because a caller must be able to repeat a change that failed.
 func (b *builder) applyChanges(ctx context.Context, people payload.People, chat types.JID, m *targetMessage) (message.State, error) {
-	events, err := b.store.Changes(ctx, m.id, m.stored.Entry.Sequence)
+	changes, err := ReadChanges(ctx, b.store, m.stored)
 	if err != nil {
 		return message.State{}, err
-	}
-	changes := message.ParseAll(events)
-
-	isAccepted := func(e *message.Stored) bool { return e.Ack >= account.AckServer }
-	if pending := slices.DeleteFunc(append([]*message.Stored{m.stored}, changes...), isAccepted); len(pending) > 0 {
-		acks, err := b.store.Acks(ctx, message.OwnIDs(pending)...)
-		if err != nil {
-			return message.State{}, err
-		}
-		message.SetAcks(pending, acks)
 	}
 
 	if !m.stored.Group { // a change may have only the person's other address
@@ -94,7 +84,26 @@ func (b *builder) applyChanges(ctx context.Context, people payload.People, chat 
 	} else if !m.mine {
 		m.stored.Complete(people.Identify(m.author, types.EmptyJID))
 	}
-	return message.Fold(m.stored, slices.DeleteFunc(changes, func(c *message.Stored) bool { return !isAccepted(c) })), nil
+	return message.Fold(m.stored, slices.DeleteFunc(changes, func(c *message.Stored) bool { return c.Ack == account.AckPending })), nil
+}
+
+// ReadChanges returns the edits and deletions that message.Fold needs for m. It sets their delivery states, and that of m.
+func ReadChanges(ctx context.Context, store ChangeStore, m *message.Stored) ([]*message.Stored, error) {
+	events, err := store.Changes(ctx, m.ID, m.Entry.Sequence)
+	if err != nil {
+		return nil, err
+	}
+	changes := message.ParseAll(events)
+
+	isAccepted := func(e *message.Stored) bool { return e.Ack >= account.AckServer }
+	if pending := slices.DeleteFunc(append([]*message.Stored{m}, changes...), isAccepted); len(pending) > 0 {
+		acks, err := store.Acks(ctx, message.OwnIDs(pending)...)
+		if err != nil {
+			return nil, err
+		}
+		message.SetAcks(pending, acks)
+	}
+	return changes, nil
 }
 
 // assumeAuthor completes the result of findInLog. See find for the meaning of fallback.
