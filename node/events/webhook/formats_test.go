@@ -134,3 +134,16 @@ func TestHubFormatDeliversOnlyTextualMessages(t *testing.T) {
 		}
 	}
 }
+
+func TestIgnoreCoversBothFormsOfANumber(t *testing.T) {
+	forms := []string{"5511987654321", "551187654321"}
+	for i, known := range forms {
+		e := &account.Event{Name: "message", Payload: []byte(`{"chat":"` + known + `@s.whatsapp.net","lid":"7@lid"}`)}
+		for _, suffix := range []string{"", "@s.whatsapp.net", "@c.us"} {
+			entry := forms[1-i] + suffix
+			if newHook(account.Webhook{Events: []string{"*"}, Ignore: []string{entry}}, nil, 0).wants(e) {
+				t.Errorf("%s doesn't cover %s", entry, known)
+			}
+		}
+	}
+}

@@ -79,9 +79,14 @@ func (l *logLane) nextWanted(w *worker, h *hook, rest batch, n int) (found []acc
 
 	for batches := 1; ; batches++ {
 		for _, e := range rest.events {
-			wanted := e.Sequence > l.search.upTo
-			w.unlocked(func() { wanted = wanted && h.wants(&e) })
-			if !wanted {
+			if e.Sequence <= l.search.upTo {
+				continue
+			}
+			skip, _, err := inspect(w, h, &e)
+			if err != nil {
+				return nil, err
+			}
+			if skip {
 				continue
 			}
 

@@ -109,3 +109,23 @@ func TestProbeSearchesLogOnce(t *testing.T) {
 		}
 	})
 }
+
+func TestProbeSkipsAChatWhoseBotIsPaused(t *testing.T) {
+	withCluster(t, func(t *testing.T, c *cluster) {
+		c.botPauses = map[string]time.Time{"ben": time.Now().Add(time.Hour)}
+		n := c.start(Timing{})
+		defer n.stop()
+		o := n.own(51)
+		n.addWebhook(51, botURL, func(w *account.Webhook) { w.UnlessBotPaused = true })
+		c.setHandler(rejectEvent(1, 503))
+
+		for _, person := range []string{"ana", "ben", "eva"} {
+			o.write(person, "hola")
+		}
+		time.Sleep(time.Minute)
+
+		if got := c.sequences(botURL, 51); slices.Contains(got, 2) || !slices.Contains(got, 3) {
+			t.Errorf("got the events %v, want 3 but not 2", got)
+		}
+	})
+}
