@@ -119,3 +119,26 @@ func TestExportedCardsAreAccepted(t *testing.T) {
 		t.Errorf("%+v", m.Contacts)
 	}
 }
+
+// A retry is recognized by its hash, which release 1.0 took from a text with damaged blanks.
+func TestMarkdownWithBlanksKeepsItsHash(t *testing.T) {
+	t.Parallel()
+	const file = `{"type":"image","file":{"url":"https://x.example/a.jpg"},"caption":"TEXT"}`
+	for _, c := range []struct{ method, path, fields string }{
+		{"POST", "/send", `"to":"5491100000002","message":"TEXT"`},
+		{"POST", "/send", `"to":"5491100000002","message":"TEXT","choices":{"kind":"list","options":[{"id":"a","title":"A"}]}`},
+		{"POST", "/send", `"to":"5491100000002","type":"album","items":[` + file + `,` + file + `]`},
+		{"PUT", "/messages/3EB0", `"chat":"5491100000002","message":"TEXT"`},
+	} {
+		old := lastSent(t, c.method, c.path, `{`+strings.ReplaceAll(c.fields, "TEXT", "*/*/____")+`}`)
+		m := lastSent(t, c.method, c.path, `{"markdown":true,`+strings.ReplaceAll(c.fields, "TEXT", "__/__/____")+`}`)
+
+		text := m.Text
+		if m.Album != nil {
+			text = m.Album[1].Caption
+		}
+		if m.BodyHash != old.BodyHash || !strings.HasPrefix(text, "__/__/____") {
+			t.Errorf("%s: got %q with the hash %x, want %x", c.fields, text, m.BodyHash, old.BodyHash)
+		}
+	}
+}

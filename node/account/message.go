@@ -25,6 +25,9 @@ type Message struct {
 	// LinkPreview adds a preview to a text. It is not hashed, because earlier releases ignored it, and a retry must still match their hash.
 	LinkPreview *LinkPreview `json:"-"`
 
+	// HashedTexts, if set, are hashed in place of Text and the album's captions, in that order.
+	HashedTexts []string `json:"-"`
+
 	// UnlessBotPaused rejects the message if the bot is paused in its chat. It is not hashed, because it doesn't change the message.
 	UnlessBotPaused bool `json:"-"`
 

@@ -8,7 +8,6 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/router/internal/jsonbody"
-	"session-manager/router/internal/markdown"
 )
 
 const (
@@ -63,10 +62,7 @@ func (s *switches) apply(m *account.Message) {
 	}
 
 	if s.markdown {
-		m.Text = markdown.ToWhatsApp(m.Text)
-		for i := range m.Album {
-			m.Album[i].Caption = markdown.ToWhatsApp(m.Album[i].Caption)
-		}
+		convertMarkdown(m)
 	}
 }
 

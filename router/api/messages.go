@@ -9,7 +9,6 @@ import (
 	"session-manager/node/codes"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
-	"session-manager/router/internal/markdown"
 	"session-manager/router/keys"
 )
 
@@ -81,7 +80,7 @@ func (h *Handler) Edit(ctx context.Context, req *call.Request, s account.Session
 	}
 
 	if r.Bool("markdown") {
-		m.Text = markdown.ToWhatsApp(m.Text)
+		convertMarkdown(&m)
 	}
 	if utf8.RuneCountInString(m.Text) > MaxText {
 		return req.Reject(codes.TextTooLong)

@@ -157,6 +157,10 @@ func sentOf(m *account.SendMessage) sentBody {
 // HashOf returns the hash that compares requests with the same idempotency key. The hashes are stored, so they must not
 // change between releases.
 func HashOf(m *account.Message) [sha256.Size]byte {
+	if m.HashedTexts != nil {
+		m = withHashedTexts(*m)
+	}
+
 	if m.IsPlain() {
 		return sha256.Sum256([]byte(strconv.Itoa(len(m.To)) + ":" + m.To + m.Text))
 	}

@@ -54,7 +54,7 @@ func kindOf(lines []string) kind {
 
 // convertBlocks converts lines, and puts one blank line between blocks. Each function that it calls converts the block at the start of
 // the lines, and returns how many lines that has.
-func convertBlocks(lines []string) string {
+func (c converter) convertBlocks(lines []string) string {
 	var blocks []string
 	for len(lines) > 0 {
 		var text string
@@ -63,19 +63,19 @@ func convertBlocks(lines []string) string {
 		switch kindOf(lines) {
 		case blank:
 		case heading:
-			text = convertBold(strings.TrimSpace(lines[0][len(headingMark.FindString(lines[0])):]))
+			text = c.convertBold(strings.TrimSpace(lines[0][len(headingMark.FindString(lines[0])):]))
 		case rule:
 			text = "———"
 		case quote:
-			text, length = convertQuote(lines)
+			text, length = c.convertQuote(lines)
 		case item:
-			text, length = convertList(lines)
+			text, length = c.convertList(lines)
 		case code:
 			text, length = convertCode(lines)
 		case table:
-			text, length = convertTable(lines)
+			text, length = c.convertTable(lines)
 		case paragraph:
-			text, length = convertParagraph(lines)
+			text, length = c.convertParagraph(lines)
 		}
 
 		if text != "" {
@@ -86,7 +86,7 @@ func convertBlocks(lines []string) string {
 	return strings.Join(blocks, "\n\n")
 }
 
-func convertParagraph(lines []string) (text string, length int) {
+func (c converter) convertParagraph(lines []string) (text string, length int) {
 	for length = 1; length < len(lines); length++ {
 		next := kindOf(lines[length:])
 		// Directly below a text, a rule underlines it, as in a sum. A number other than 1 may be a date.
@@ -96,7 +96,7 @@ func convertParagraph(lines []string) (text string, length int) {
 			break
 		}
 	}
-	return convertInline(joinLines(lines[:length])), length
+	return c.convertInline(joinLines(lines[:length])), length
 }
 
 // joinLines joins lines without the trailing spaces or the backslash with which Markdown asks for a line break.
@@ -112,7 +112,7 @@ func joinLines(lines []string) string {
 }
 
 // convertQuote flattens nested quotes, because WhatsApp has one level.
-func convertQuote(lines []string) (text string, length int) {
+func (c converter) convertQuote(lines []string) (text string, length int) {
 	var quoted []string
 	for _, line := range lines {
 		mark := quoteMark.FindString(line)
@@ -122,7 +122,7 @@ func convertQuote(lines []string) (text string, length int) {
 		quoted = append(quoted, line[len(mark):])
 	}
 
-	converted := strings.Split(convertBlocks(quoted), "\n")
+	converted := strings.Split(c.convertBlocks(quoted), "\n")
 	for i, line := range converted {
 		converted[i] = strings.TrimRight("> "+line, " ")
 	}
@@ -155,10 +155,10 @@ func isTableRule(line string) bool {
 }
 
 // convertTable writes each row as a line, because WhatsApp has no tables and aligned columns don't fit on a phone.
-func convertTable(lines []string) (text string, length int) {
-	rows := []string{convertRow(lines[0], convertBold)}
+func (c converter) convertTable(lines []string) (text string, length int) {
+	rows := []string{convertRow(lines[0], c.convertBold)}
 	for length = 2; length < len(lines) && strings.Contains(lines[length], "|"); length++ {
-		rows = append(rows, convertRow(lines[length], convertInline))
+		rows = append(rows, convertRow(lines[length], c.convertInline))
 	}
 	return strings.Join(rows, "\n"), length
 }

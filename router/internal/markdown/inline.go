@@ -28,20 +28,21 @@ type piece struct {
 
 // inline converts the text of one block.
 type inline struct {
+	converter
 	pieces []piece
 	open   []int  // the pieces with marks that may still be closed, innermost last
 	spans  []span // in the order in which they were closed
 }
 
-func convertInline(text string) string {
-	var in inline
+func (c converter) convertInline(text string) string {
+	in := inline{converter: c}
 	in.scan(text)
 	return in.String()
 }
 
 // convertBold is like convertInline, and makes the whole text bold.
-func convertBold(text string) string {
-	var in inline
+func (c converter) convertBold(text string) string {
+	in := inline{converter: c}
 	in.scan(text)
 	in.spans = append(in.spans, span{mark: bold, from: 0, to: len(in.pieces)})
 	return in.String()

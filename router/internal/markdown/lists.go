@@ -9,7 +9,7 @@ type level struct{ source, output int }
 
 // convertList removes the blank lines within a list, and aligns nested lines with their item's text. Numbers stay as they are, because
 // people reply with them.
-func convertList(lines []string) (text string, length int) {
+func (c converter) convertList(lines []string) (text string, length int) {
 	var out []string
 	var open []level
 	isNumbered := isNumberedItem(lines[0])
@@ -50,7 +50,7 @@ func convertList(lines []string) (text string, length int) {
 			content = content[len(mark[0]):]
 			open = append(open, level{source: indent + len(mark[2]) + 1, output: len(prefix)})
 		}
-		out = append(out, prefix+convertInline(strings.TrimLeft(content, " \t")))
+		out = append(out, prefix+c.convertInline(strings.TrimLeft(content, " \t")))
 		length += n
 	}
 

@@ -75,6 +75,10 @@ func (in *inline) scanMarks(before, rest string) int {
 		canOpen = canOpen && !strings.ContainsRune(".-@", next)
 	}
 
+	if in.keepsBlanks && isBlank(before, run, rest[len(run):]) {
+		canOpen = false
+	}
+
 	left := run
 	if canClose {
 		left = in.closeMarks(run)
@@ -84,6 +88,14 @@ func (in *inline) scanMarks(before, rest string) int {
 	}
 	in.keep(left)
 	return len(run)
+}
+
+// isBlank reports whether a run of signs stands for missing digits, as in __/__/____, __:__ or **/**/2026.
+func isBlank(before, run, after string) bool {
+	if run == "__" {
+		return strings.ContainsRune("/:.,-)", firstRune(after))
+	}
+	return run == "**" && (strings.HasPrefix(after, "/**") || strings.HasSuffix(before, "**/") && strings.HasPrefix(after, "/"))
 }
 
 // closeMarks closes the open marks that match a run of signs, and returns the signs that are left.
