@@ -48,7 +48,8 @@ func TestMessageContentSchemaHasEveryField(t *testing.T) {
 	}
 	want := jsonFieldPaths(reflect.TypeFor[struct {
 		payload.Content
-		Choice account.Choice `json:"choice"`
+		Choice       account.Choice `json:"choice"`
+		DisappearsAt string         `json:"disappears_at"`
 	}](), "")
 	slices.Sort(got)
 	slices.Sort(want)

@@ -7128,6 +7128,7 @@ components:
         view_once: {type: boolean, description: "`true` for a view-once message."}
         forwarded: {type: boolean, description: "`true` if the message was forwarded."}
         forwarding_score: {type: integer, description: How many times the message has been forwarded. 127 means five times or more.}
+        disappears_at: {type: string, format: date-time, description: When phones remove a disappearing message. The stored copy stays.}
         type:
           type: string
           description: >-
@@ -11020,6 +11021,7 @@ components:
         view_once: {type: boolean, description: "`true` for a view-once message."}
         forwarded: {type: boolean, description: "`true` if the message was forwarded."}
         forwarding_score: {type: integer, description: How many times the message has been forwarded. 127 means five times or more.}
+        disappears_at: {type: string, format: date-time, description: When phones remove a disappearing message. The stored copy stays.}
     EmptyMessageContent:
       description: Content fields that are present but empty in events without content.
       type: object

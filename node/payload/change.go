@@ -44,6 +44,7 @@ func (m *Message) DescribeClassified(c Classified, decrypted *waE2E.Message) (ev
 	}
 	m.Content.fill(c, m.people)
 	m.setMediaURL()
+	m.setTimer(m.sentAt, contextOf(c.body).GetExpiration())
 	m.Choice = m.choice
 	if m.ReplyTo == nil {
 		m.ReplyTo = m.reference(m.parent)
@@ -72,6 +73,7 @@ func (m *Message) messageEvent() string {
 
 // MarkAsEditOf marks the message as the replacement of an earlier one.
 func (m *Message) MarkAsEditOf(id string) {
+	m.DisappearsAt = "" // an edit doesn't restart the timer
 	if m.RefersTo = (&Reference{ID: id, Sender: textOrNil(m.From)}); m.Media != nil {
 		m.Media.URL = nil // the file belongs to the original message
 	}

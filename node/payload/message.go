@@ -43,8 +43,10 @@ type Message struct {
 	HistoryAck  account.Ack `json:"history_ack,omitempty"`  // the delivery status of the account's message when it was imported
 
 	BotPausedUntil string `json:"bot_paused_until,omitempty"` // for what a person wrote while the bot was paused in the chat
+	DisappearsAt   string `json:"disappears_at,omitempty"`    // when phones remove a disappearing message
 
 	people People
+	sentAt time.Time
 }
 
 // Sources of a message that the account has sent.
@@ -58,7 +60,7 @@ func NewMessage(info *types.MessageInfo, people People, offline bool) Message {
 	m := Message{
 		ID: info.ID, From: people.address(info.Sender, info.SenderAlt), FromMe: info.IsFromMe, Name: textOrNil(info.PushName),
 		Own: people.Own.User, Group: info.Chat.Server == types.GroupServer, At: Time(info.Timestamp), Offline: offline,
-		Content: Content{Mentions: []string{}}, people: people, Broadcast: len(info.BroadcastRecipients) > 0,
+		Content: Content{Mentions: []string{}}, people: people, sentAt: info.Timestamp, Broadcast: len(info.BroadcastRecipients) > 0,
 	}
 	switch {
 	case info.IsFromMe:

@@ -57,6 +57,7 @@ func (im *Import) Add(ctx context.Context, m *events.Message, at time.Time) (isS
 	if event == "" {
 		return false, nil
 	}
+	p.ReadImportedTimer(m.SourceWebMsg)
 
 	switch known, err := rc.hasOtherIdentity(ctx, people, &m.Info); {
 	case err != nil:
