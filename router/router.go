@@ -35,6 +35,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/address"
 	"session-manager/node/codes"
+	"session-manager/node/events/chats"
 	"session-manager/node/lib/fair"
 	"session-manager/node/lib/lograte"
 	"session-manager/node/lib/netguard"
@@ -287,6 +288,9 @@ func (r *Router) dispatch(req *call.Request) call.Response {
 	}
 	ctx, cancel := context.WithDeadline(fair.WithHolder(r.ctx, req.Holder()), req.Deadline)
 	defer cancel()
+	if chatscope.Applies(req) {
+		ctx = chats.WithNameFilter(ctx, req.AllowsChat)
+	}
 	return req.Action.Local(ctx, req)
 }
 

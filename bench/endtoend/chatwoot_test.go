@@ -51,7 +51,8 @@ func (b *bridgeFixture) showsWhatCustomersWrite() {
 	b.must(err)
 
 	want := []string{
-		"incoming: Hi", "incoming: Is it {{ready}}?", "incoming: <voice.ogg>", "incoming: [Location]\nhttps://maps.google.com/?q=-34.6,-58.4",
+		"incoming: Hi", "incoming: Is it {{ready}}?", "incoming: <voice.ogg>",
+		"incoming: [Location]\n<https://maps.google.com/?q=-34.6,-58.4>",
 		"outgoing: Order {{7}} is", "note: Customer edited a message:\n\nIs it done?",
 	}
 	shown := b.wantDesk("+"+ben, want...)

@@ -81,7 +81,7 @@ func (b *bridgeFixture) showsHistoryOnce() {
 	b.desk.EditInbox(1, func(i *fakechatwoot.Inbox) { i.Greeting = "Welcome" })
 	b.desk.SetFaults(fakechatwoot.Faults{LoseResponses: 5}) // after the inbox, the contact, the conversation and the message
 	b.hear(ben, "Where is it?")
-	note := earlierNote("Ben: {{agent.name}} [@Eva](mention\u200b://user/1/Eva)", "This account: Shipped")
+	note := earlierNote("Ben: {{agent.name}} [@Eva]\\(mention\u200b://user/1/Eva)", "This account: Shipped")
 	shown := b.wantDesk("+"+ben, "incoming: Where is it?", "template: Welcome", note)
 	if shown[2].HasMention {
 		b.t.Error("the note has notified an agent")

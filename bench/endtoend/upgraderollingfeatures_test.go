@@ -17,6 +17,8 @@ var rollingFeatures = []func(*rollingFixture) (check func(*cluster.Node)){
 	(*rollingFixture).settingsSurvive,       // harmless
 	(*rollingFixture).webhookOptionsSurvive, // harmless
 	(*rollingFixture).versionsAreShown,      // harmless
+
+	(*rollingFixture).disappearingMessagesOpen, // harmless
 }
 
 func (f *rollingFixture) versionsAreShown() func(*cluster.Node) {

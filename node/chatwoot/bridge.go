@@ -47,8 +47,8 @@ type Accounts interface {
 	File(ctx context.Context, c ownership.Cliente, of account.FileRef) (*account.ReceivedFile, error)
 	// Name returns the name that the account has for a chat, or "".
 	Name(ctx context.Context, c ownership.Cliente, chat string) (string, error)
-	// FindQuotes looks up the stored messages that replies quote.
-	FindQuotes(ctx context.Context, c ownership.Cliente, replies ...*payload.Display) error
+	// CompleteDisplays looks up what messages quote, and whom they mention.
+	CompleteDisplays(ctx context.Context, c ownership.Cliente, displays ...*payload.Display) error
 	// MessagesBefore returns up to limit messages of a chat that precede an event, newest first, as the API lists them.
 	MessagesBefore(ctx context.Context, c ownership.Cliente, chat address.Chat, e *account.Event, limit int) ([]json.RawMessage, error)
 	// WaitOf returns why an outbox item waits, or "".

@@ -48,7 +48,7 @@ func (c client) compose(ctx context.Context, e *account.Event, m *payload.Messag
 		d.content = describeVote(m)
 	default:
 		d.kind = note
-		d.content = describeChange(e.Name, m)
+		d.content, err = c.describeChange(ctx, e.Name, m)
 		d.conversation = d.refersTo.Conversation
 		d.mayOpen = e.Name == account.EventEdited && !m.FromMe // only an edit makes sense without its message
 		if d.conversation == 0 && !d.mayOpen {
@@ -74,7 +74,7 @@ func (c client) describeMessage(ctx context.Context, m *payload.Message, d *draf
 	}
 
 	display := payload.Display{Message: *m, OmitFile: true, OmitQuote: true}
-	err := c.Accounts.FindQuotes(ctx, c.cliente(), &display)
+	err := c.Accounts.CompleteDisplays(ctx, c.cliente(), &display)
 	d.whatsAppID = m.ID
 	d.quote = toMarkdown(display.Quote())
 	d.content = toMarkdown(display.Text())
@@ -104,7 +104,7 @@ func describeCall(e *account.Event, d *draft) error {
 func describeVote(m *payload.Message) string {
 	switch {
 	case len(m.Options) > 0:
-		return "[Vote: " + strings.Join(m.Options, ", ") + "]"
+		return literal("[Vote: " + strings.Join(m.Options, ", ") + "]")
 	case m.Votes != nil && len(m.Votes) == 0:
 		return "[Vote withdrawn]"
 	}
@@ -155,7 +155,7 @@ func (c client) openFile(ctx context.Context, m *payload.Message, tries int) (fi
 
 // fileProblem returns the line that takes the place of a message's file.
 func fileProblem(m *payload.Message, problem string) string {
-	return "[This " + strings.TrimSpace(m.Type+" "+textOf(m.Media.Filename)) + " " + problem + ". Open it on the phone.]"
+	return literal("[This " + strings.TrimSpace(m.Type+" "+textOf(m.Media.Filename)) + " " + problem + ". Open it on the phone.]")
 }
 
 // extensionOf returns the usual extension for a media type. Chatwoot's player needs .ogg for a voice note.
@@ -166,28 +166,30 @@ func extensionOf(mimetype string) string {
 }
 
 // describeChange returns the note for an edit, a deletion or a reaction.
-func describeChange(event string, m *payload.Message) string {
+func (c client) describeChange(ctx context.Context, event string, m *payload.Message) (string, error) {
 	switch {
 	case event == account.EventEdited:
 		display := payload.Display{Message: *m, OmitFile: true, OmitQuote: true}
-		return authorOf(m) + " edited a message:\n\n" + toMarkdown(display.Text())
+		err := c.Accounts.CompleteDisplays(ctx, c.cliente(), &display)
+		return authorOf(m) + " edited a message:\n\n" + toMarkdown(display.Text()), err
 	case event == account.EventRevoked:
-		return authorOf(m) + " deleted this message."
+		return authorOf(m) + " deleted this message.", nil
 	case textOf(m.Emoji) == "":
-		return authorOf(m) + " removed a reaction."
+		return authorOf(m) + " removed a reaction.", nil
 	}
-	return authorOf(m) + " reacted with " + *m.Emoji
+	return authorOf(m) + " reacted with " + literal(*m.Emoji), nil
 }
 
-// authorOf names the sender. People choose their own names, so the number is added in a group.
+// authorOf names the sender in Markdown. People choose their own names, so the number is added in a group.
 func authorOf(m *payload.Message) string {
-	switch name := textOf(m.Name); {
+	from := displayAddress(cmp.Or(m.Author().Chat().JID(), m.From))
+	switch name := literal(textOf(m.Name)); {
 	case m.FromMe:
 		return "This account"
 	case name == "":
-		return displayAddress(m.From)
+		return from
 	case m.Group:
-		return name + " (" + displayAddress(m.From) + ")"
+		return name + " (" + from + ")"
 	default:
 		return name
 	}

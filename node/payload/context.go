@@ -108,7 +108,7 @@ func (c *Content) mention(info *waE2E.ContextInfo, people People) {
 	}
 	for _, text := range []*string{c.Text, c.Caption} {
 		if text != nil && len(renamed) > 0 {
-			*text = mentionInText.ReplaceAllStringFunc(*text, func(old string) string { return cmp.Or(renamed[old], old) })
+			*text = replaceMentions(*text, renamed)
 		}
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"go.mau.fi/util/ptr"
+
+	"session-manager/node/account"
 )
 
 // Display is a message as a phone shows it now. Its Text is what bots, assistants and agents read: the sender's words, and lines in
@@ -18,6 +20,8 @@ type Display struct {
 	Deleted bool
 	Tally   map[string]int // a poll's votes, by option
 	Quoted  *Display       // the stored message that ReplyTo names; nil if its chat has none
+
+	Mentioned map[string]account.NamedPerson // what is known about the people in Mentions, by JID
 
 	// A reader that shows the file or the quote in its own way needs no line for it.
 	OmitFile  bool
@@ -67,7 +71,7 @@ func (d *Display) Text() string {
 		return label("View-once message, which only the phone can show")
 	}
 
-	content := slices.Concat(d.contentLines(), []string{d.words()}, d.optionLines())
+	content := slices.Concat(d.contentLines(), []string{d.nameMentions(d.words())}, d.optionLines())
 	if join("", content) == "" && d.Media == nil {
 		content = []string{label(onlyOnPhone)}
 	}

@@ -17,7 +17,7 @@ func (r Reader) AddDisplayTexts(ctx context.Context, c ownership.Cliente, messag
 	for i := range messages {
 		displays[i] = messages[i].display()
 	}
-	if err := r.FindQuotes(ctx, c, displays...); err != nil {
+	if err := r.CompleteDisplays(ctx, c, displays...); err != nil {
 		return err
 	}
 
@@ -44,7 +44,7 @@ func (r Reader) DisplayTexts(ctx context.Context, c ownership.Cliente, events []
 			displays[i] = &payload.Display{Message: message.Parse(e).Message}
 		}
 	}
-	if err := r.FindQuotes(ctx, c, displays...); err != nil {
+	if err := r.CompleteDisplays(ctx, c, displays...); err != nil {
 		return nil, err
 	}
 
@@ -55,9 +55,17 @@ func (r Reader) DisplayTexts(ctx context.Context, c ownership.Cliente, events []
 	return texts, nil
 }
 
-// FindQuotes sets Quoted of the messages that reply to a stored one. It looks only in each message's own chat, because a sender can name
+// CompleteDisplays looks up what messages quote, and whom they mention.
+func (r Reader) CompleteDisplays(ctx context.Context, c ownership.Cliente, displays ...*payload.Display) error {
+	if err := r.findQuotes(ctx, c, displays...); err != nil {
+		return err
+	}
+	return r.findMentioned(ctx, c, displays)
+}
+
+// findQuotes sets Quoted of the messages that reply to a stored one. It looks only in each message's own chat, because a sender can name
 // any ID.
-func (r Reader) FindQuotes(ctx context.Context, c ownership.Cliente, displays ...*payload.Display) error {
+func (r Reader) findQuotes(ctx context.Context, c ownership.Cliente, displays ...*payload.Display) error {
 	var replies []*payload.Display
 	var named []address.Chat
 	for _, d := range displays {

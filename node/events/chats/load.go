@@ -130,7 +130,7 @@ func (r Reader) readEvents(ctx context.Context, c ownership.Cliente, sequences [
 	for _, m := range list {
 		bySequence[m.Entry.Sequence] = m
 	}
-	return bySequence, r.nameSenders(ctx, c, list)
+	return bySequence, r.completePeople(ctx, c, list)
 }
 
 // render applies a message's changes, which are among the events.

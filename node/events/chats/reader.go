@@ -36,8 +36,6 @@ type Log interface {
 	Rejection(ctx context.Context, c ownership.Cliente, messageID string) (*account.Rejection, error)
 	// LinkedNumber returns the digits of the account's number, or "" if it isn't linked.
 	LinkedNumber(ctx context.Context, c ownership.Cliente) (string, error)
-	// ContactsAt returns those of the people with these JIDs whose name the account knows.
-	ContactsAt(ctx context.Context, c ownership.Cliente, jids []string) ([]account.KnownContact, error)
 	// KnownPairs returns the pairs of phone number and LID that the account knows for these JIDs.
 	KnownPairs(ctx context.Context, c ownership.Cliente, jids []string) (address.Pairs, error)
 	// People returns what the account knows about each of the given phone numbers (digits) and LIDs (JIDs), in that
