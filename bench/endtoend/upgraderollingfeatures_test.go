@@ -19,6 +19,7 @@ var rollingFeatures = []func(*rollingFixture) (check func(*cluster.Node)){
 	(*rollingFixture).versionsAreShown,      // harmless
 
 	(*rollingFixture).pollsWithAddedOptionsAreRead, // harmless
+	(*rollingFixture).disappearingMessagesOpen,     // harmless
 }
 
 func (f *rollingFixture) versionsAreShown() func(*cluster.Node) {
