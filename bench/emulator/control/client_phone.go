@@ -101,6 +101,11 @@ func (c *Client) ShownCode(ctx context.Context, number string) (string, error) {
 	return out.Code, err
 }
 
+// Block blocks a person on a phone.
+func (c *Client) Block(ctx context.Context, number, person string) error {
+	return c.call(ctx, http.MethodPost, phonePath(number, "block"), map[string]string{"number": person}, nil)
+}
+
 // HideNumber hides a phone's number from all accounts except those in shownTo.
 func (c *Client) HideNumber(ctx context.Context, number string, shownTo ...string) error {
 	return c.call(ctx, http.MethodPost, phonePath(number, "hide"), map[string]any{"shown_to": shownTo}, nil)

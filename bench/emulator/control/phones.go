@@ -75,6 +75,15 @@ func (e API) routePhones(mux *http.ServeMux) {
 		}
 		return struct{}{}, e.Server.Unlink(r.PathValue("number"), in.Device)
 	}))
+	mux.HandleFunc("POST /phones/{number}/block", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
+		var in struct {
+			Number string `json:"number"`
+		}
+		if err := decode(r, &in); err != nil {
+			return nil, err
+		}
+		return struct{}{}, e.Server.Block(r.PathValue("number"), in.Number)
+	}))
 	mux.HandleFunc("POST /phones/{number}/hide", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in struct {
 			ShownTo []string `json:"shown_to"`

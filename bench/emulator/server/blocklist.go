@@ -44,11 +44,30 @@ func (s *Server) handleBlocklist(d *device, n *node, set bool) ([]node, *iqError
 	if iqErr := a.block(other, item); iqErr != nil {
 		return nil, iqErr
 	}
-	s.notifyBlocklistLocked(d, before, node{Tag: "item", Attrs: attrs{"jid": other.LID, "action": stanza.Text(item, "action")}})
+	s.notifyBlocklistLocked(a, d, before, node{Tag: "item", Attrs: attrs{"jid": other.LID, "action": stanza.Text(item, "action")}})
 	if stanza.Text(item, "dhash") == before {
 		return []node{{Tag: "list", Attrs: attrs{"matched": "true", "dhash": a.blocklistHash()}}}, nil
 	}
 	return []node{a.blocklistNode()}, nil
+}
+
+// Block blocks a person on the phone of a number. It returns ErrNotFound if either isn't registered.
+func (s *Server) Block(number, person string) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	a, err := s.accountByNumberLocked(number)
+	if err != nil {
+		return err
+	}
+	other, err := s.accountByNumberLocked(person)
+	if err != nil {
+		return err
+	}
+
+	before := a.blocklistHash()
+	_ = a.block(other, &node{Attrs: attrs{"action": "block", "pn_jid": other.PN}}) // the item is valid
+	s.notifyBlocklistLocked(a, nil, before, node{Tag: "item", Attrs: attrs{"jid": other.LID, "action": "block"}})
+	return nil
 }
 
 // block blocks or unblocks other, depending on the item's action.
@@ -91,12 +110,12 @@ func (a *account) blocklistHash() string {
 	return fmt.Sprintf("%x", h.Sum(nil)[:8])
 }
 
-// notifyBlocklistLocked notifies the account's other devices of a change made by one device.
-func (s *Server) notifyBlocklistLocked(by *device, before string, change node) {
-	for _, d := range by.account.sortedDevices() {
+// notifyBlocklistLocked notifies the account's other devices of a change made by one device, or by the phone if by is nil.
+func (s *Server) notifyBlocklistLocked(a *account, by *device, before string, change node) {
+	for _, d := range a.sortedDevices() {
 		if d != by {
-			s.deliverLocked(d, notification("account_sync", s.nextIDLocked("blocklist"), attrs{"from": by.account.PN}, node{
-				Tag: "blocklist", Attrs: attrs{"dhash": by.account.blocklistHash(), "prev_dhash": before}, Content: []node{change},
+			s.deliverLocked(d, notification("account_sync", s.nextIDLocked("blocklist"), attrs{"from": a.PN}, node{
+				Tag: "blocklist", Attrs: attrs{"dhash": a.blocklistHash(), "prev_dhash": before}, Content: []node{change},
 			}))
 		}
 	}
