@@ -19,7 +19,7 @@ type Archive interface {
 func (r *Router) mcpRoute() call.Action {
 	l := &r.cfg.Limits
 	return mcp.Route(mcp.Config{
-		Version: r.cfg.Version, Chat: r.cfg.Chat, LastSequence: r.lastSequence, OnPanic: r.onPanic, Stopping: r.streamCtx,
+		Version: r.cfg.Version, Chat: r.api.StoredChat, LastSequence: r.lastSequence, OnPanic: r.onPanic, Stopping: r.streamCtx,
 		Timeout: l.FileTimeout, ChooseType: r.api.ChooseType, StoredSince: r.storedSince,
 	})
 }

@@ -1383,7 +1383,7 @@ paths:
         - name: chat
           in: query
           description: The message's chat, in case two messages have the same ID.
-          schema: {$ref: "#/components/schemas/ChatAddress"}
+          schema: {$ref: "#/components/schemas/ListedChatAddress"}
       responses:
         "200":
           description: The message.
@@ -1840,7 +1840,7 @@ paths:
         - name: chat
           in: query
           description: The message's chat, in case two messages have the same ID.
-          schema: {$ref: "#/components/schemas/ChatAddress"}
+          schema: {$ref: "#/components/schemas/ListedChatAddress"}
         - name: thumbnail
           in: query
           description: "`1` returns the small JPEG preview that came with the message."
@@ -1883,7 +1883,7 @@ paths:
           in: path
           description: A phone number with its country code, or a JID.
           required: true
-          schema: {$ref: "#/components/schemas/ChatAddress"}
+          schema: {$ref: "#/components/schemas/ListedChatAddress"}
       requestBody:
         content:
           application/json: {schema: {$ref: "#/components/schemas/MarkReadRequest"}, example: {message_ids: ["3EB0C4D1E2F3A4B5C6D7E8"]}}
@@ -4649,7 +4649,7 @@ paths:
           in: path
           description: A phone number with its country code, or a JID.
           required: true
-          schema: {$ref: "#/components/schemas/ChatAddress"}
+          schema: {$ref: "#/components/schemas/ListedChatAddress"}
         - {$ref: "#/components/parameters/PageLimit"}
         - {$ref: "#/components/parameters/LogCursor"}
       responses:
@@ -4748,7 +4748,7 @@ paths:
         - name: chat
           in: query
           description: Only messages of this chat, given as a phone number with its country code or as a JID.
-          schema: {$ref: "#/components/schemas/ChatAddress"}
+          schema: {$ref: "#/components/schemas/ListedChatAddress"}
         - name: since
           in: query
           description: Only messages from this time on.
@@ -6429,7 +6429,7 @@ components:
       in: path
       description: A phone number with its country code, or a JID.
       required: true
-      schema: {$ref: "#/components/schemas/ChatAddress"}
+      schema: {$ref: "#/components/schemas/ListedChatAddress"}
       example: "5491100000001"
     LabelID:
       name: id
@@ -7057,6 +7057,10 @@ components:
         A phone number with its country code, or the JID of a person or a group. Numbers can contain spaces, hyphens, periods and
         parentheses.
       pattern: "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid|([0-9]{1,40}|[0-9]{1,20}-[0-9]{1,19})@g[.]us)$"
+    ListedChatAddress:
+      type: string
+      description: A phone number with its country code, or the JID of a person, a group, WhatsApp itself or one of its bots.
+      pattern: "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid|([0-9]{1,40}|[0-9]{1,20}-[0-9]{1,19})@g[.]us|0@s[.]whatsapp[.]net|[0-9]{1,20}@bot)$"
     ChatList:
       type: object
       required: [chats, next_cursor]

@@ -16,6 +16,7 @@ var rollingFeatures = []func(*rollingFixture) (check func(*cluster.Node)){
 	(*rollingFixture).ordinaryRequestsWork,  // harmless
 	(*rollingFixture).settingsSurvive,       // harmless
 	(*rollingFixture).webhookOptionsSurvive, // harmless
+	(*rollingFixture).repliesResetUnread,    // harmless
 	(*rollingFixture).versionsAreShown,      // harmless
 }
 

@@ -54,3 +54,10 @@ func Parse(text string) (Chat, error) {
 	}
 	return nil, fmt.Errorf("%w: %q", errNotAnAddress, text)
 }
+
+// IsService reports whether a text is the JID of WhatsApp itself, or of one of its bots, such as Meta AI. An account may have a chat with
+// them, but Parse rejects them, because they aren't recipients.
+func IsService(text string) bool {
+	bot, isBot := strings.CutSuffix(text, "@bot")
+	return text == Phone("0") || isBot && phonenumber.IsDigits(bot) && len(bot) <= maxLID
+}

@@ -24,6 +24,10 @@ var botHandlers = []handler{
 		return err
 	}),
 	on(usesSettings, func(ctx context.Context, s *Session, c *account.ReadBotPause) error {
+		if address.IsService(c.Chat) {
+			return nil
+		}
+
 		chat, err := address.Parse(c.Chat)
 		if err == nil {
 			c.Pause, err = s.botPauses.Get(ctx, chat)

@@ -2,8 +2,15 @@ package session
 
 import (
 	"context"
+	"errors"
+	"time"
+
+	"go.mau.fi/whatsmeow/proto/waSyncAction"
+	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/payload"
+	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/chatstate"
 )
 
@@ -11,6 +18,7 @@ import (
 func (s *Session) chatState() *chatstate.Service {
 	return &chatstate.Service{
 		Conn: s.conn, Sync: s.appSync, Contacts: s.contacts, Keyed: s.keyed, Sender: s.sender, Messages: s.stores.Sends, Reads: s.stores.Chats,
+		Pauses: s.botPauses,
 	}
 }
 
@@ -25,6 +33,14 @@ func (s *Session) markRead(ctx context.Context, c *account.MarkRead) error {
 		s.conn.Log.Warn("removing a chat's unread mark failed", "err", err)
 	}
 	return nil
+}
+
+// dismissChat records that another device has cleared or deleted a chat, or blocked its person. It returns false if the store failed.
+func (s *Session) dismissChat(
+	connCtx context.Context, people payload.People, chat types.JID, covered *waSyncAction.SyncActionMessageRange, at time.Time,
+) bool {
+	err := s.chatState().Dismiss(connCtx, addr.OfChat(people, chat, types.EmptyJID), covered, at)
+	return err == nil || errors.Is(err, account.ErrValueRejected)
 }
 
 var chatStateHandlers = []handler{

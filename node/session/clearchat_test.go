@@ -49,8 +49,8 @@ func TestARetriedClearKeepsNewerMessages(t *testing.T) {
 				t.Errorf("the phone shows %+v after %d patches, want one", view.Chats[friend], view.Verified)
 			}
 			o.wantEvent(c.event, map[string]any{"chat": directChat})
-			if got := o.unread(mine); !slices.Equal(got, []string{first, second}) {
-				t.Errorf("the stored messages are %q, want both", got)
+			if got := o.unread(mine); !slices.Equal(got, []string{second}) {
+				t.Errorf("the unread messages are %q, want only the later one", got)
 			}
 
 			o.eventually("a replay", func() bool { return o.do(&command) == nil && command.Replayed })

@@ -210,7 +210,7 @@ var coreHandlers = []handler{
 		return s.contacts.ReadAbout(ctx, c)
 	}),
 	on(chatLimited, func(ctx context.Context, s *Session, c *account.Block) error {
-		return s.contacts.Block(ctx, c)
+		return s.chatState().Block(ctx, c)
 	}),
 	on(chatLimited, func(ctx context.Context, s *Session, c *account.ListBlocked) error {
 		return s.contacts.ListBlocked(ctx, c)

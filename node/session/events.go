@@ -161,6 +161,16 @@ func (s *Session) handleNotification(connCtx context.Context, client *whatsmeow.
 		return s.profile().HandlePrivacy(connCtx, client, e)
 	case *events.MarkChatAsRead:
 		s.receiver.HandleChatMark(connCtx, client, e)
+	case *events.ClearChat:
+		s.dismissChat(connCtx, people, e.JID, e.Action.GetMessageRange(), e.Timestamp)
+	case *events.DeleteChat:
+		s.dismissChat(connCtx, people, e.JID, e.Action.GetMessageRange(), e.Timestamp)
+	case *events.Blocklist:
+		for _, change := range e.Changes {
+			if change.Action == events.BlocklistChangeActionBlock && !s.dismissChat(connCtx, people, change.JID, nil, time.Now()) {
+				return false
+			}
+		}
 	case *events.AppStateSyncError:
 		s.appSync.RepairBuiltin(connCtx, client, e)
 	case *events.MediaRetry:

@@ -91,6 +91,7 @@ func (acct *fakeAccount) PutForm(_ context.Context, number, known string) error 
 // The tests of package store and the end-to-end tests cover unread counts, which need the real index.
 
 func (*fakeAccount) MarkRead(context.Context, account.ReadMark) error { return nil }
+func (*fakeAccount) SetRejected(context.Context, string, bool) error  { return nil }
 func (*fakeAccount) MarkAllRead(context.Context) error                { return nil }
 func (*fakeAccount) MarkImportedUnread(context.Context, address.Chat, time.Time, int) error {
 	return nil

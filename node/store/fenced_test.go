@@ -147,6 +147,7 @@ func accountWrites(a *store.Account, device *wastore.Device) map[string]func(ctx
 		"SetBotPause": func(ctx context.Context) error {
 			return a.BotPauses.SetBotPause(ctx, []string{them.String()}, account.BotPause{End: time.Now()})
 		},
+		"SetRejected": func(ctx context.Context) error { return a.Chats.SetRejected(ctx, "LATE", true) },
 		"MarkAllRead": a.Chats.MarkAllRead,
 		"PutSubjects": func(ctx context.Context) error { return a.Chats.PutSubjects(ctx, map[string]string{"1@g.us": "late"}) },
 		"MarkImportedUnread": func(ctx context.Context) error {

@@ -92,16 +92,24 @@ func (h *Handler) chatFilter(req *call.Request) (f chats.Filter, err error) {
 		return f, rest.InvalidError("q must be at most 100 characters")
 	}
 	if strings.Contains(q, "@") {
-		if f.Names, err = h.Chat(q); err == nil {
+		if f.Names, err = h.StoredChat(q); err == nil {
 			return f, nil
 		}
 	}
 	return chats.Filter{Query: q, Unread: f.Unread}, nil // a name may contain "@" too
 }
 
+// StoredChat is like Chat, for requests that only read. It also accepts the chats with WhatsApp's own services.
+func (h *Handler) StoredChat(text string) (address.Chat, error) {
+	if address.IsService(text) {
+		return address.Of(text), nil
+	}
+	return h.Chat(text)
+}
+
 // Messages handles GET /chats/{chat}/messages.
 func (h *Handler) Messages(ctx context.Context, req *call.Request) call.Response {
-	names, err := h.Chat(req.Arg("chat"))
+	names, err := h.StoredChat(req.Arg("chat"))
 	if err != nil {
 		return req.Reject(codes.InvalidRecipient, err.Error())
 	}
@@ -122,7 +130,7 @@ func (h *Handler) Message(ctx context.Context, req *call.Request) call.Response 
 	var names address.Chat
 	if chat := req.Arg("chat"); chat != "" {
 		var err error
-		if names, err = h.Chat(chat); err != nil {
+		if names, err = h.StoredChat(chat); err != nil {
 			return req.Reject(codes.InvalidRecipient, err.Error())
 		}
 	}

@@ -38,7 +38,7 @@ func (h *Handler) Search(ctx context.Context, req *call.Request) call.Response {
 	}
 	var names address.Chat
 	if req.HasArg("chat") {
-		if names, err = h.Chat(req.Arg("chat")); err != nil {
+		if names, err = h.StoredChat(req.Arg("chat")); err != nil {
 			return req.Reject(codes.InvalidRecipient, err.Error())
 		}
 	}

@@ -108,7 +108,7 @@ func (w *Writer) MarkAllRead(ctx context.Context) error {
 }
 
 // MarkImportedUnread marks the last n incoming messages of a chat, up to an imported one from the time last, as unread. It does nothing
-// if the account has read or written a later message.
+// if the account has read or written a later message. If the chat has fewer than n, the calls for its older messages mark the rest.
 func (w *Writer) MarkImportedUnread(ctx context.Context, chat address.Chat, last time.Time, n int) error {
 	_, err := w.guard.ExecChecked(ctx, markImportedUnreadSQL, safeKeys(chat), database.Micros(last), int64(n))
 	return err

@@ -174,3 +174,27 @@ func TestLastLiveMessageIgnoresImportedOnes(t *testing.T) {
 		}
 	})
 }
+
+func TestLaterChunksCompleteAnUnreadCountUntilTheChatIsRead(t *testing.T) {
+	onBothWithMarks(t, func(f marksFixture) {
+		ctx := storetest.Context(f.T)
+		chat := []string{marksPhone, marksLID}
+		at := time.Now()
+		importOlder := func(jid, id string) {
+			at = at.Add(-time.Hour)
+			f.receive(jid, id, at)
+			for range 2 { // the next owner may repeat a chunk
+				f.must(f.account.Chats.MarkImportedUnread(ctx, chat, at, 4))
+			}
+		}
+
+		importOlder(marksPhone, "D")
+		importOlder(marksLID, "C")
+		importOlder(marksLID, "B")
+		f.wantUnread("B C D", chat...)
+
+		f.must(f.account.Chats.MarkRead(ctx, account.ReadMark{Chat: chat, IDs: []string{"D"}}))
+		importOlder(marksLID, "A")
+		f.wantUnread("", chat...)
+	})
+}

@@ -89,6 +89,8 @@ var exemptWrites = map[string]int{
 	"device.Collections.PutRecoveryRequest": 1,
 	"device.Collections.putBatch":           7,
 	"chatindex.MarkPreviousChatsRead":       1,
+	"chatindex.setSeenSQL":                  1,
+	"chatindex.undoReadSQL":                 1,
 	"device.Delete":                         3,
 	"device.DeleteChatState":                1,
 	"device.FinishLink":                     1,

@@ -75,11 +75,11 @@ func (h *Handler) Media(ctx context.Context, req *call.Request) call.Response {
 	var err error
 	if sender := req.Arg("sender"); sender != "" {
 		if _, err = h.api.Person(sender); err == nil {
-			senders, err = h.api.Chat(sender)
+			senders, err = h.api.StoredChat(sender)
 		}
 	}
 	if chat := req.Arg("chat"); chat != "" && err == nil {
-		chats, err = h.api.Chat(chat)
+		chats, err = h.api.StoredChat(chat)
 	}
 	if err != nil {
 		return req.Reject(codes.InvalidRecipient, err.Error())

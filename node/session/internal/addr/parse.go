@@ -18,6 +18,14 @@ func ParseRecipient(text string) (types.JID, error) {
 	return types.NewJID(user, server), err
 }
 
+// ParseChat is like ParseRecipient, but also accepts the chats with WhatsApp's own services.
+func ParseChat(text string) (types.JID, error) {
+	if address.IsService(text) {
+		return types.ParseJID(text)
+	}
+	return ParseRecipient(text)
+}
+
 // Named returns the chat that a caller may mean by a JID.
 func Named(jid types.JID) address.Chat { return address.Of(jid.String()).WithForms() }
 

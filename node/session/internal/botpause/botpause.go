@@ -105,7 +105,7 @@ func (l *List) automaticPause(chat address.Chat) time.Duration {
 	return time.Duration(l.conn.Settings().PauseBotMinutes) * time.Minute
 }
 
-// ReactsToPerson reports whether PersonWrote can change anything in a chat.
+// ReactsToPerson reports whether TakeOver or EndWait can change anything in a chat.
 func (l *List) ReactsToPerson(ctx context.Context, chat address.Chat) (bool, error) {
 	if l.automaticPause(chat) > 0 {
 		return true, nil
@@ -114,21 +114,29 @@ func (l *List) ReactsToPerson(ctx context.Context, chat address.Chat) (bool, err
 	return !pause.NeedsPersonSince.IsZero(), err
 }
 
-// PersonWrote records that a person wrote in a chat for the account. That answers an earlier call for a person, and pauses the bot for as
-// long as the settings say. A longer pause stays.
-func (l *List) PersonWrote(ctx context.Context, chat address.Chat, at time.Time) error {
-	return l.With(ctx, chat, func(current account.BotPause) error {
-		pause := current
-		if d := l.automaticPause(chat); d > 0 && at.Add(d).After(pause.End) {
-			pause.End = at.Add(d)
-		}
-		if !at.Before(pause.NeedsPersonSince.Truncate(time.Second)) { // WhatsApp's times are whole seconds
-			pause.NeedsPersonSince = time.Time{}
-		}
+// TakeOver pauses the bot for as long as the settings say, because a person wrote in a chat for the account. A longer pause stays.
+func (l *List) TakeOver(ctx context.Context, chat address.Chat, at time.Time) error {
+	d := l.automaticPause(chat)
+	if d == 0 {
+		return nil
+	}
 
-		if pause == current {
+	return l.With(ctx, chat, func(pause account.BotPause) error {
+		if !at.Add(d).After(pause.End) {
 			return nil
 		}
+		pause.End = at.Add(d)
+		return l.store.SetBotPause(ctx, chat, pause)
+	})
+}
+
+// EndWait ends a chat's call for a person, unless the call came after the time at which a person dealt with the chat. The pause stays.
+func (l *List) EndWait(ctx context.Context, chat address.Chat, at time.Time) error {
+	return l.With(ctx, chat, func(pause account.BotPause) error {
+		if since := pause.NeedsPersonSince; since.IsZero() || at.Before(since.Truncate(time.Second)) { // WhatsApp's times are whole seconds
+			return nil
+		}
+		pause.NeedsPersonSince = time.Time{}
 		return l.store.SetBotPause(ctx, chat, pause)
 	})
 }

@@ -8,6 +8,7 @@ package chatstate
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"go.mau.fi/whatsmeow/appstate"
@@ -19,6 +20,7 @@ import (
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/appsync"
+	"session-manager/node/session/internal/botpause"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/contacts"
 	"session-manager/node/session/internal/keyed"
@@ -35,6 +37,7 @@ type Service struct {
 	Sender   *send.Sender
 	Messages MessageStore
 	Reads    send.ReadStore
+	Pauses   *botpause.List
 }
 
 // chat is a resolved chat.
@@ -46,9 +49,9 @@ type chat struct {
 }
 
 // resolveChat resolves the chat that a caller has named. It doesn't verify a group's JID or a LID, because the phone keeps the chats of
-// groups and people that no longer exist.
+// groups and people that no longer exist. For the same reason, it accepts a number that has left WhatsApp if it has stored messages.
 func (s *Service) resolveChat(ctx context.Context, name string) (chat, error) {
-	jid, err := addr.ParseRecipient(name)
+	jid, err := addr.ParseChat(name)
 	if err != nil {
 		return chat{}, err
 	}
@@ -57,10 +60,16 @@ func (s *Service) resolveChat(ctx context.Context, name string) (chat, error) {
 		return chat{}, s.Conn.CheckError(err)
 	}
 	c := chat{ChatID: account.ChatID{JID: jid.String()}, jid: jid, addresses: []string{jid.String()}, people: addr.People(ctx, client)}
-	if jid.Server == types.GroupServer {
+	if jid.Server == types.GroupServer || address.IsService(name) {
 		return c, nil
 	}
 	pn, lid, err := s.Contacts.AddressesOf(ctx, name)
+	if errors.Is(err, account.ErrNotOnWhatsApp) {
+		if stored, err := s.latestMessages(ctx, c); err != nil || len(stored) > 0 {
+			c.Person = address.PersonAt(c.JID)
+			return c, err
+		}
+	}
 	if err != nil {
 		return chat{}, err
 	}
@@ -148,7 +157,7 @@ func chatAt(index []string, i int) (jid types.JID, ok bool) {
 	if i >= len(index) {
 		return jid, false
 	}
-	jid, err := addr.ParseRecipient(index[i])
+	jid, err := addr.ParseChat(index[i])
 	return jid, err == nil
 }
 

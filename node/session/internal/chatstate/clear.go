@@ -24,22 +24,30 @@ func (s *Service) Clear(ctx context.Context, command *account.ClearChat) error {
 		if err != nil {
 			return err
 		}
-		return s.write(ctx, appstate.WAPatchRegularHigh, func(ctx context.Context) ([]appstate.MutationInfo, error) {
-			return s.buildClear(ctx, c, command, request)
+
+		var covered *waSyncAction.SyncActionMessageRange
+		err = s.write(ctx, appstate.WAPatchRegularHigh, func(ctx context.Context) (mutations []appstate.MutationInfo, err error) {
+			mutations, covered, err = s.buildClear(ctx, c, command, request)
+			return mutations, err
 		})
+		if err != nil {
+			return err
+		}
+		return afterChange(s.Dismiss(ctx, c.addresses, covered, time.Now()))
 	})
 }
 
+// buildClear returns the mutation, unless an earlier attempt has written it, and the range that it covers.
 func (s *Service) buildClear(
 	ctx context.Context, c chat, command *account.ClearChat, request *keyed.Request,
-) ([]appstate.MutationInfo, error) {
+) ([]appstate.MutationInfo, *waSyncAction.SyncActionMessageRange, error) {
 	messages, err := s.latestMessages(ctx, c)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	entries, err := s.Sync.Read(ctx, appstate.WAPatchRegularHigh, clearMutation(c, command, nil).Index...)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	current := newest(entries)
 
@@ -51,9 +59,9 @@ func (s *Service) buildClear(
 
 	covered := first.cut.messageRange(c, messages)
 	if request.Duplicate && current.GetTimestamp() != first.previous && covers(clearedRange(current), covered) {
-		return nil, nil
+		return nil, covered, nil
 	}
-	return []appstate.MutationInfo{clearMutation(c, command, covered)}, request.Put(ctx)
+	return []appstate.MutationInfo{clearMutation(c, command, covered)}, covered, request.Put(ctx)
 }
 
 // clearAttempt is what the first attempt stores with the request.

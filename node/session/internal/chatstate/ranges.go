@@ -11,6 +11,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/message"
 	"session-manager/node/session/internal/addr"
+	"session-manager/node/session/internal/send"
 )
 
 // A patch that archives, marks, clears or deletes a chat names the messages that its author knew about. Devices leave newer ones alone, so
@@ -22,11 +23,8 @@ type MessageStore interface {
 	RecentMessages(ctx context.Context, age time.Duration, chat ...string) ([]account.Event, error)
 }
 
-// anyAge is older than any message.
-const anyAge = 50 * 365 * 24 * time.Hour
-
 func (s *Service) latestMessages(ctx context.Context, c chat) ([]account.Event, error) {
-	return s.Messages.RecentMessages(ctx, anyAge, c.addresses...)
+	return s.Messages.RecentMessages(ctx, send.AnyAge, c.addresses...)
 }
 
 // cutoff says where a range of messages ends. It names no person, so it can be stored with a request.

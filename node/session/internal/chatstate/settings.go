@@ -2,8 +2,6 @@ package chatstate
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -12,7 +10,6 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/message"
-	"session-manager/node/ownership"
 	"session-manager/node/session/internal/appsync"
 )
 
@@ -189,11 +186,7 @@ func (s *Service) resetUnreadCount(ctx context.Context, c chat, messages []accou
 	for _, m := range message.ParseAll(messages) {
 		mark.IDs = append(mark.IDs, m.ID)
 	}
-	err := s.Reads.MarkRead(ctx, mark)
-	if errors.Is(err, account.ErrStoreUnavailable) {
-		return fmt.Errorf("%w: the chat was marked on the phone, but may still count as unread: %v", ownership.ErrUnknownOutcome, err)
-	}
-	return err
+	return afterChange(s.Reads.MarkRead(ctx, mark))
 }
 
 // checkPinLimit returns ErrPinLimit if no further chat can be pinned.

@@ -10,22 +10,23 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/conn"
 )
 
-// Block blocks or unblocks a person. Both are idempotent. It returns the errors of resolvePerson, ErrLIDUnknown,
+// Block blocks or unblocks a person, and returns their JIDs. Both are idempotent. It returns the errors of resolvePerson, ErrLIDUnknown,
 // ErrUnknownOutcome or an *account.RejectedError.
 //
 // Phones list a blocked person by the addresses in the request, so it omits a phone number that the account doesn't
 // know.
-func (s *Service) Block(ctx context.Context, c *account.Block) error {
+func (s *Service) Block(ctx context.Context, c *account.Block) (address.Chat, error) {
 	p, err := s.resolvePerson(ctx, c.Who)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if s.conn.IsOwn(p.jid()) {
-		return fmt.Errorf("%w: an account cannot block itself", account.ErrInvalidRecipient)
+		return nil, fmt.Errorf("%w: an account cannot block itself", account.ErrInvalidRecipient)
 	}
 	item := waBinary.Attrs{"action": "unblock", "jid": p.lid}
 	if p.lid.IsEmpty() {
@@ -44,9 +45,9 @@ func (s *Service) Block(ctx context.Context, c *account.Block) error {
 	})
 	var rejection *account.RejectedError
 	if errors.As(err, &rejection) && rejection.Code == 404 {
-		return p.notFoundError()
+		return nil, p.notFoundError()
 	}
-	return err
+	return address.Of(p.pn.String(), p.lid.String()), err
 }
 
 // ListBlocked lists the people whom the account has blocked. It fails with ErrNotReady, ErrNoResponse or an

@@ -14,7 +14,7 @@ import (
 // ChatStore stores which imported messages are unread. The others count as read.
 type ChatStore interface {
 	// MarkImportedUnread marks the last n incoming messages of a chat, up to the one from the time last, as unread. It does nothing if
-	// the account has read a later message. A person's chat may have two JIDs.
+	// the account has read a later message. If the chat has fewer than n, the calls for its older messages mark the rest.
 	MarkImportedUnread(ctx context.Context, chat address.Chat, last time.Time, n int) error
 }
 
@@ -37,7 +37,7 @@ func (im *Importer) storeChats(ctx context.Context, client *whatsmeow.Client, st
 		if state.Subject != "" {
 			subjects[info.Chat.String()] = state.Subject
 		}
-		if state.Unread > 0 && !info.IsFromMe {
+		if !info.IsFromMe { // even without a count, because an earlier chunk may have had it
 			lastIncoming[info.Chat] = info.Timestamp
 		}
 	}

@@ -149,7 +149,7 @@ func (s *Service) buildFromMessage(
 ) (*waE2E.Message, error) {
 	var senders []string
 	if f.Of.Sender != "" {
-		sender, err := addr.ParseRecipient(f.Of.Sender)
+		sender, err := addr.ParseChat(f.Of.Sender)
 		if err != nil {
 			return nil, fmt.Errorf("file: sender: %w", err)
 		}
@@ -160,7 +160,7 @@ func (s *Service) buildFromMessage(
 		return nil, err
 	}
 	if f.OfChat != "" {
-		chat, err := addr.ParseRecipient(f.OfChat)
+		chat, err := addr.ParseChat(f.OfChat)
 		if err != nil {
 			return nil, fmt.Errorf("file: chat: %w", err)
 		}

@@ -51,7 +51,7 @@ func (s Service) SetChatTimer(ctx context.Context, c *account.SetChatTimer) erro
 // ReadChatTimer returns a chat's timer in seconds. For a group it asks WhatsApp, because the stored timer is known only after the first
 // message to it. A group that the account has left has no timer.
 func (s Service) ReadChatTimer(ctx context.Context, name string) (uint32, error) {
-	chat, err := addr.ParseRecipient(name)
+	chat, err := addr.ParseChat(name)
 	if err != nil {
 		return 0, err
 	}

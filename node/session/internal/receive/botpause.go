@@ -36,7 +36,10 @@ func (rc *Receiver) noteTakeover(ctx context.Context, written time.Time, event s
 		}
 
 		rc.sender.ClearTyping(chat...)
-		return rc.botPauses.PersonWrote(ctx, chat, written)
+		if err := rc.botPauses.TakeOver(ctx, chat, written); err != nil {
+			return err
+		}
+		return rc.botPauses.EndWait(ctx, chat, written)
 	})
 }
 

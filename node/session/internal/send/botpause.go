@@ -46,7 +46,7 @@ func (p *pipeline) countBotTurn(ctx context.Context) error {
 	return nil
 }
 
-// noteTakeover records a person's message before it leaves. A retry isn't recorded, because the chat may have been handed back since.
+// noteTakeover pauses the bot before a person's message leaves. A retry doesn't, because the chat may have been handed back since.
 func (p *pipeline) noteTakeover(ctx context.Context) error {
 	r := p.recipient
 	if !r.obeys(sendrules.BotPause) || r.message.Origin != account.OriginPerson {
@@ -56,11 +56,25 @@ func (p *pipeline) noteTakeover(ctx context.Context) error {
 	if reacts, err := p.sender.botPauses.ReactsToPerson(ctx, chat); err != nil || !reacts {
 		return err
 	}
+	p.takeoverAt = time.Now()
 
 	if err := p.recall(ctx); err != nil || p.earlier != NotSent {
 		return err
 	}
-	return p.sender.botPauses.PersonWrote(ctx, chat, time.Now())
+	return p.sender.botPauses.TakeOver(ctx, chat, p.takeoverAt)
+}
+
+// endWait answers the chat's call for a person once WhatsApp has accepted a person's message. A failure is only logged, because the
+// message was sent.
+func (p *pipeline) endWait() {
+	if p.takeoverAt.IsZero() || p.sent.Replayed {
+		return
+	}
+
+	c := p.sender.conn
+	if err := p.sender.botPauses.EndWait(c.Context(), addr.Named(p.recipient.person), p.takeoverAt); err != nil {
+		c.Log.Warn("ending a chat's wait for a person failed", "err", err)
+	}
 }
 
 // checkBot returns ErrOptedOut or ErrBotPaused if a bot's new message to a resolved chat would get that error.

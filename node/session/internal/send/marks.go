@@ -1,6 +1,7 @@
 package send
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,13 +25,22 @@ type ReadStore interface {
 	UnreadMessages(ctx context.Context, chat address.Chat) ([]account.UnreadMessage, error)
 	// MarkRead marks the incoming messages of a chat as read, up to the newest one that the mark covers.
 	MarkRead(ctx context.Context, mark account.ReadMark) error
+	// SetRejected records whether WhatsApp has rejected the latest attempt at a send. A rejected reply doesn't mark its chat as read.
+	SetRejected(ctx context.Context, id string, rejected bool) error
 }
+
+// AnyAge is older than any message.
+const AnyAge = 50 * 365 * 24 * time.Hour
 
 // maxReceiptIDs limits the messages in one receipt, so that the stanza stays small.
 const maxReceiptIDs = 256
 
 // MarkRead tells the senders of messages that they were read, and stores that. Its errors are those of Send.
 func (s *Sender) MarkRead(ctx context.Context, m *account.MarkRead) error {
+	if address.IsService(m.Chat) {
+		return s.markWithoutReceipts(ctx, m, nil)
+	}
+
 	var mark account.ReadMark
 	err := s.inChat(ctx, m.Chat, func(client *whatsmeow.Client, chat types.JID) (err error) {
 		mark.Chat = addr.OfChat(addr.People(ctx, client), chat, types.EmptyJID)
@@ -41,6 +51,9 @@ func (s *Sender) MarkRead(ctx context.Context, m *account.MarkRead) error {
 		}
 		return err
 	})
+	if errors.Is(err, account.ErrNotOnWhatsApp) || errors.Is(err, account.ErrLIDUnknown) {
+		return s.markWithoutReceipts(ctx, m, err)
+	}
 	if err != nil || len(mark.IDs) == 0 {
 		return err
 	}
@@ -49,6 +62,28 @@ func (s *Sender) MarkRead(ctx context.Context, m *account.MarkRead) error {
 		return fmt.Errorf("%w: the receipts were sent, but the chat may still count as unread: %v", ownership.ErrUnknownOutcome, err)
 	}
 	return err
+}
+
+// markWithoutReceipts stores a mark for a chat in which no one can get a receipt. It returns notFound if the chat has no messages.
+func (s *Sender) markWithoutReceipts(ctx context.Context, m *account.MarkRead, notFound error) error {
+	chat, err := addr.ParseChat(m.Chat)
+	if err != nil {
+		return err
+	}
+	others, err := s.recipients.Addresses(ctx, chat)
+	if err != nil {
+		return err
+	}
+
+	mark := account.ReadMark{Chat: address.Of(addr.Strings(append(others, chat))...), IDs: m.IDs}
+	if stored, err := s.store.RecentMessages(ctx, AnyAge, mark.Chat...); err != nil || len(stored) == 0 {
+		return cmp.Or(err, notFound)
+	}
+
+	if len(m.IDs) == 0 {
+		mark.Until = time.Now()
+	}
+	return s.reads.MarkRead(ctx, mark)
 }
 
 // readChat sends the receipts that are due in a chat, which has these addresses. It returns the ID of the last message, if any.

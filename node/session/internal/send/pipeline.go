@@ -57,6 +57,8 @@ type pipeline struct {
 	earlier  Progress // how far earlier attempts got
 	hasTurn  bool     // the send lock is held
 	sent     Transmission
+
+	takeoverAt time.Time // when a person's message left, if its chat may need a person
 }
 
 // Run sends a message, and returns when WhatsApp's server has acknowledged it or an earlier attempt with the same key. The carrier has the
@@ -111,6 +113,9 @@ func (p *pipeline) send(ctx context.Context) (err error) {
 	}
 
 	p.sent, err = p.Carrier.Transmit(ctx, p.request)
+	if err == nil {
+		p.endWait()
+	}
 	return err
 }
 

@@ -61,6 +61,9 @@ func (d *delivery) run(ctx context.Context) (account.Sent, error) {
 		switch {
 		case res.err == nil:
 			d.sender.store.MarkAcked(d.send.Key, res.sent.Timestamp)
+			if d.maybeSent { // an earlier request may have been rejected
+				d.setRejected(false)
+			}
 			d.sender.recordAck(res, d.send.MessageID, nil)
 			d.refreshLID(ctx, res)
 			return res.sent, nil
@@ -132,8 +135,20 @@ func (d *delivery) finalError(res attemptResult) error {
 	if res.stored { // otherwise an earlier attempt may still have been delivered
 		res.err = err
 		d.failure = &res
+		if d.rejection != nil || errors.Is(err, account.ErrNoRecipientDevice) {
+			d.setRejected(true)
+		}
 	}
 	return err
+}
+
+// setRejected corrects the chat's unread count. The send lock is held, so no other reply comes in between. A failure is only logged,
+// because the caller must learn what became of the message.
+func (d *delivery) setRejected(rejected bool) {
+	c := d.sender.conn
+	if err := d.sender.reads.SetRejected(c.Context(), d.send.MessageID, rejected); err != nil {
+		c.Log.Warn("correcting a chat's unread count failed", "err", err)
+	}
 }
 
 // pauseNewChats keeps the outbox from starting chats if WhatsApp's rejection of the message calls for that.

@@ -1,0 +1,67 @@
+package chatstate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"go.mau.fi/whatsmeow/proto/waSyncAction"
+
+	"session-manager/node/account"
+	"session-manager/node/address"
+	"session-manager/node/message"
+	"session-manager/node/ownership"
+)
+
+// Dismiss records that the account has cleared or deleted a chat, or blocked its person, at a time. The covered messages count as read,
+// and the chat no longer needs a person unless a later one has arrived. A nil range covers the messages up to that time.
+func (s *Service) Dismiss(ctx context.Context, jids address.Chat, covered *waSyncAction.SyncActionMessageRange, at time.Time) error {
+	latest, err := s.latestMessages(ctx, chat{addresses: jids})
+	if err != nil {
+		return err
+	}
+
+	end := covered.GetLastMessageTimestamp()
+	if end == 0 {
+		end = at.Unix()
+	}
+	var listed []string // a range may list the messages that it covers in its last second
+	for _, m := range covered.GetMessages() {
+		listed = append(listed, m.GetKey().GetID())
+	}
+
+	mark := account.ReadMark{Chat: jids, IDs: listed, Silent: true}
+	hasLater := false
+	for _, m := range message.ParseAll(latest) {
+		if written := m.Entry.At.Unix(); written < end || written == end && len(listed) == 0 {
+			mark.IDs = append(mark.IDs, m.ID)
+		} else if !m.FromMe && !slices.Contains(listed, m.ID) {
+			hasLater = true
+		}
+	}
+
+	if err := s.Reads.MarkRead(ctx, mark); err != nil || hasLater {
+		return err
+	}
+	return s.Pauses.EndWait(ctx, jids, at)
+}
+
+// Block blocks a person and dismisses their chat, or unblocks them.
+func (s *Service) Block(ctx context.Context, command *account.Block) error {
+	jids, err := s.Contacts.Block(ctx, command)
+	if err != nil || command.Unblock {
+		return err
+	}
+	return afterChange(s.Dismiss(ctx, jids, nil, time.Now()))
+}
+
+// afterChange translates the error of marking a chat after WhatsApp has accepted a change. The caller must not conclude that nothing was
+// done.
+func afterChange(err error) error {
+	if errors.Is(err, account.ErrStoreUnavailable) {
+		return fmt.Errorf("%w: the change was made, but the chat may still count as unread: %v", ownership.ErrUnknownOutcome, err)
+	}
+	return err
+}
