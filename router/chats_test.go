@@ -57,6 +57,26 @@ func (f *fakeEvents) ChatsBefore(
 	return list[:min(limit, len(list))], nil
 }
 
+func (f *fakeEvents) CallersAt(context.Context, ownership.Cliente, []string) ([]account.IndexedChat, error) {
+	return nil, nil
+}
+
+func (f *fakeEvents) CallersBefore(context.Context, ownership.Cliente, account.Place, int, bool) ([]account.IndexedChat, error) {
+	return nil, nil
+}
+
+func (f *fakeEvents) CountUnreadCalls(context.Context, ownership.Cliente, []string, int64, int) (map[string]int, error) {
+	return nil, nil
+}
+
+func (f *fakeEvents) CallsBefore(context.Context, ownership.Cliente, string, account.Place, int) ([]account.Place, error) {
+	return nil, nil
+}
+
+func (f *fakeEvents) CallsAt(context.Context, ownership.Cliente, []int64) ([]account.IndexedMessage, error) {
+	return nil, nil
+}
+
 func (f *fakeEvents) ChatsAt(_ context.Context, _ ownership.Cliente, chats []string) ([]account.IndexedChat, error) {
 	return f.chats(func(c account.IndexedChat) bool { return slices.Contains(chats, c.Chat) }), nil
 }

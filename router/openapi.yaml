@@ -4181,6 +4181,7 @@ paths:
           in: query
           description: "`true` returns only the chats that need a person."
           schema: {type: boolean, default: false}
+        - {$ref: "#/components/parameters/WithCalls"}
         - {$ref: "#/components/parameters/PageLimit"}
         - {$ref: "#/components/parameters/LogCursor"}
       responses:
@@ -4650,6 +4651,7 @@ paths:
           description: A phone number with its country code, or a JID.
           required: true
           schema: {$ref: "#/components/schemas/ChatAddress"}
+        - {$ref: "#/components/parameters/WithCalls"}
         - {$ref: "#/components/parameters/PageLimit"}
         - {$ref: "#/components/parameters/LogCursor"}
       responses:
@@ -6331,6 +6333,11 @@ components:
       in: query
       description: The country of a number that lacks a country code.
       schema: {$ref: "#/components/schemas/DefaultCountry"}
+    WithCalls:
+      name: calls
+      in: query
+      description: "`true` lists and counts missed calls like incoming messages, with the `type` `missed_call` or `missed_video_call`."
+      schema: {type: boolean, default: false}
     IdempotencyKey:
       name: Idempotency-Key
       in: header
@@ -6875,6 +6882,7 @@ components:
           type: string
           description: Present only if the last message belongs to a number that the account was linked to before. That number, in digits.
         last_message: {$ref: "#/components/schemas/ChatMessage"}
+        missed_call_at: {type: string, format: date-time, description: "When the person's last missed call ended, if one is stored."}
         bot_paused_until: {type: string, format: date-time, description: Present only while the bot is paused. The end of the pause.}
         needs_person_since: {type: string, format: date-time, description: Present only while the chat needs a person.}
         unread:

@@ -17,6 +17,7 @@ var rollingFeatures = []func(*rollingFixture) (check func(*cluster.Node)){
 	(*rollingFixture).settingsSurvive,       // harmless
 	(*rollingFixture).webhookOptionsSurvive, // harmless
 	(*rollingFixture).versionsAreShown,      // harmless
+	(*rollingFixture).missedCallsAreListed,  // harmless
 }
 
 func (f *rollingFixture) versionsAreShown() func(*cluster.Node) {

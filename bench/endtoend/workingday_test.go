@@ -45,6 +45,9 @@ type customer struct {
 	unread    int
 	noReceipt []string // the IDs of their messages that have no read receipt yet
 
+	hasCalled   bool
+	unreadCalls int
+
 	lastSend   keyedRequest // the latest successful POST /send
 	lastResult []byte
 
@@ -155,26 +158,36 @@ func (d *workingDay) check(c *customer) {
 	d.wantChat(c.number, c.shown...)
 	d.checkDesk(c)
 
-	type chat struct {
-		Phone  string
-		Unread int
-		Last   struct{ Text string } `json:"last_message"`
-	}
-	want := fmt.Sprintf("%d unread, ending with %q", c.unread, c.last)
-	d.must(testkit.Await(waitCtx(d.t), "a chat with "+want, func(context.Context) (bool, string, error) {
-		var list struct{ Chats []chat }
-		d.call("GET", "/chats", nil, http.StatusOK, &list)
-
-		var got chat
-		if i := slices.IndexFunc(list.Chats, func(found chat) bool { return found.Phone == c.number }); i >= 0 {
-			got = list.Chats[i]
-		}
-		return got.Unread == c.unread && got.Last.Text == c.last, fmt.Sprintf("%+v", got), nil
-	}))
+	d.checkListed(c, "/chats", c.unread)
+	d.checkListed(c, "/chats?calls=true", c.unread+c.unreadCalls)
 
 	group, err := d.Emulator.Group(waitCtx(d.t), d.group)
 	d.must(err)
 	if isMember := strings.Contains(fmt.Sprint(group.Participants), c.number); isMember != c.isMember {
 		d.t.Fatalf("%s is in the group: got %v, want %v", c.number, isMember, c.isMember)
 	}
+}
+
+// checkListed compares a customer's entry in a list of chats with the model.
+func (d *workingDay) checkListed(c *customer, path string, unread int) {
+	d.t.Helper()
+	type chat struct {
+		Phone  string
+		Unread int
+		Missed string                      `json:"missed_call_at"`
+		Last   struct{ Type, Text string } `json:"last_message"`
+	}
+	want := fmt.Sprintf("a chat in %s with %d unread, ending with %q", path, unread, c.last)
+	d.must(testkit.Await(waitCtx(d.t), want, func(context.Context) (bool, string, error) {
+		var list struct{ Chats []chat }
+		d.call("GET", path, nil, http.StatusOK, &list)
+
+		var got chat
+		if i := slices.IndexFunc(list.Chats, func(found chat) bool { return found.Phone == c.number }); i >= 0 {
+			got = list.Chats[i]
+		}
+		endsRight := got.Last.Text == c.last || path != "/chats" && got.Last.Type == "missed_call"
+		callIsRight := got.Phone == "" || (got.Missed != "") == c.hasCalled
+		return got.Unread == unread && endsRight && callIsRight, fmt.Sprintf("%+v", got), nil
+	}))
 }

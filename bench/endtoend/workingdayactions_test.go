@@ -19,6 +19,7 @@ type dayAction struct {
 
 var dayActions = []dayAction{
 	{"the customer writes", 22, func(d *workingDay, c *customer) { d.customerWrites(c, d.text("question")) }},
+	{"the customer calls, and nobody answers", 8, (*workingDay).customerCalls},
 	{"the customer opts out", 7, (*workingDay).optOut},
 	{"the customer opts in", 5, (*workingDay).optIn},
 	{"the owner writes on the phone", 5, (*workingDay).ownerWrites},
@@ -49,6 +50,13 @@ func (d *workingDay) customerWrites(c *customer, text string) {
 	if !c.isPaused {
 		c.forBot = append(c.forBot, text)
 	}
+}
+
+func (d *workingDay) customerCalls(c *customer) {
+	d.missCall(c.number)
+	c.hasCalled = true
+	c.unreadCalls++
+	c.desk.incoming("[Voice call, missed]")
 }
 
 func (d *workingDay) botReplies(c *customer) {
@@ -88,12 +96,14 @@ func (d *workingDay) ownerWrites(c *customer) {
 	d.writeOnPhone(c.number, d.text("owner"))
 	c.gets(d.text("owner"), "phone")
 	c.unread = 0
+	c.unreadCalls = 0
 	c.noReceipt = nil // the phone sends them
 }
 
 func (d *workingDay) ownerReads(c *customer) {
 	if len(c.noReceipt) > 0 {
 		d.must(d.Emulator.Read(waitCtx(d.t), cluster.NumberOf(d.c), phone.ReadRequest{IDs: c.noReceipt, To: c.number, Sender: c.number}))
+		c.unreadCalls = 0
 	}
 	c.unread = 0
 	c.noReceipt = nil
@@ -113,6 +123,7 @@ func (d *workingDay) sendDirectly(c *customer, fields object) {
 	}
 	c.gets(text, origin)
 	c.unread = 0
+	c.unreadCalls = 0
 	c.lastSend = keyedRequest{text, "POST", "/send", body}
 	c.lastResult = response.body
 }
@@ -147,6 +158,7 @@ func (d *workingDay) wantReadReceipts(c *customer) {
 		testwait.Eventually(d.t, "the read receipt for "+id, func() bool { return d.hasReadReceipt(id) })
 	}
 	c.unread = 0
+	c.unreadCalls = 0
 	c.noReceipt = nil
 }
 

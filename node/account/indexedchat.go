@@ -2,6 +2,7 @@ package account
 
 import (
 	"cmp"
+	"time"
 
 	"session-manager/node/codes"
 )
@@ -27,6 +28,9 @@ type IndexedChat struct {
 	Last         Place  // the newest message
 	LastIncoming int64  // the position of the newest incoming message
 	Read         int64  // the position up to which messages have been read
+
+	// MissedCallAt is set if the entry describes the missed calls at the address instead of its messages. It is when the last one ended.
+	MissedCallAt time.Time
 }
 
 // HasUnread reports whether the last incoming message under this address is unread.

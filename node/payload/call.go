@@ -42,7 +42,7 @@ func NewCall(call types.BasicCallMeta, video, offline bool, people People) Call 
 	}
 }
 
-// ParseCall reads the payload of a stored call.received.
+// ParseCall reads the payload of a stored call.received or call.ended.
 func ParseCall(payload []byte) (c Call, err error) { return c, json.Unmarshal(payload, &c) }
 
 // JSON returns the encoded payload.
@@ -78,4 +78,21 @@ func (c *Call) Ended(how CallEnd, at time.Time) []byte {
 		Missed bool    `json:"missed"`
 		Reason CallEnd `json:"reason"`
 	}{c.ID, c.Chat, c.From, c.Group, c.Person, c.Video, Time(at), how == CallMissed, how})
+}
+
+// The types of the lines that missed calls have in a chat. No event has them.
+const (
+	typeMissedCall      = "missed_call"
+	typeMissedVideoCall = "missed_video_call"
+)
+
+// AsMissed returns the call in the form of an incoming message.
+func (c *Call) AsMissed() []byte {
+	m := Message{ID: c.ID, Chat: c.Chat, From: c.From, Person: c.Person, At: c.At}
+	m.Mentions = []string{}
+	m.Type = typeMissedCall
+	if c.Video {
+		m.Type = typeMissedVideoCall
+	}
+	return encode(&m)
 }

@@ -28,6 +28,8 @@ type Display struct {
 var typeLabels = map[string]string{
 	TypeUnknown: onlyOnPhone,
 
+	typeMissedCall: "Missed voice call", typeMissedVideoCall: "Missed video call",
+
 	"text": "", "template": "", "highlyStructured": "", "interactive": "", "buttons": "", "list": "", "richResponse": "",
 	"buttonsResponse": "", "listResponse": "", "templateButtonReply": "", "interactiveResponse": "",
 

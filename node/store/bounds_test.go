@@ -75,6 +75,7 @@ func expiringTables(t *testing.T, s *store.Store, a *store.Account) map[string]e
 		"files":              {"created_at = 1", inBatches(s.Pruner.PruneFiles)},
 		"forgotten_devices":  {"", inBatches(s.Eraser.PruneDevices)},
 		"nodes":              {"seen_at = 1", s.Nodes.Renew},
+		"missed_calls":       {"", inBatches(s.Pruner.PruneEvents)},
 		"messages":           {"", inBatches(s.Pruner.PruneEvents)}, // with their events
 		"link_tokens":        {"expires_at = 1", sweep},
 		"notes":              {"noted_at = 1, touched_at = 1", unbatched(s.Pruner.PruneHeartbeats)},
@@ -111,6 +112,7 @@ INSERT INTO bot_pauses (cliente, chat, ends_at) VALUES (5, '1@lid', 1);
 INSERT INTO chatwoot_messages SELECT id, 'evt_1', 5, '1@lid', 'IN1', 1, 1, 0, 0, 0, 0, 0, false, 1, false, false, 0, '' FROM webhooks;
 INSERT INTO nodes (name, incarnation, seen_at) VALUES ('dead', 'dead', 1);
 INSERT INTO messages (cliente, sequence, position, kind, seen, chat, message_id) VALUES (5, 4, 1, 0, false, '1@lid', 'IN1');
+INSERT INTO missed_calls (cliente, sequence, position, ended_at, chat) VALUES (5, 4, 1, 1, '1@lid');
 INSERT INTO probes (incarnation, payload) VALUES ('dead', 'x');
 INSERT INTO outbox (cliente, message_id, chat, sender, sent_at, kind, payload, created_at)
 	VALUES (5, 'OLD', '900000000002@lid', '900000000002@lid', 1, 'text', 'x', 1);

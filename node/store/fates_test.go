@@ -140,6 +140,9 @@ func storeMoreAboutEva(t *testing.T, s *store.Store, a *store.Account, device *w
 		a.Sends.PutRequest(ctx, account.Send{Key: "invite " + eva + " to 1@g.us, key", MessageID: "INVITE"}),
 		device.EventBuffer.AddOutgoingEvent(ctx, storetest.Leo.LID, "COPY", "f", []byte("call "+storetest.Eva.PN.User)),
 	))
+	call := storetest.MessageIn(eva, "CALL").With("lid", eva).With("missed", true)
+	call.Name = account.EventCallEnded
+	storetest.Must(t, a.Inbox.PutIncoming(ctx, call.Incoming()))
 	putOptOut(t, a, evaByPhone, account.OptOutByAPI)
 	bridge := account.Webhook{ID: "wh_bridge", Cliente: 5, Format: account.FormatChatwoot}
 	storetest.Must(t, errors.Join(

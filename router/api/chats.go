@@ -19,9 +19,10 @@ import (
 
 func (h *Handler) chatRoutes() []call.Action {
 	return []call.Action{
-		{Name: "chats", Route: "GET /chats", Scope: keys.Read, Query: "q unread needs_person limit cursor", Flags: call.Expensive,
+		{Name: "chats", Route: "GET /chats", Scope: keys.Read, Query: "q unread needs_person calls limit cursor", Flags: call.Expensive,
 			Local: h.Chats},
-		{Name: "chats", Route: "GET /chats/{chat}/messages", Scope: keys.Read, Query: "limit cursor", Flags: call.Expensive, Local: h.Messages},
+		{Name: "chats", Route: "GET /chats/{chat}/messages", Scope: keys.Read, Query: "calls limit cursor", Flags: call.Expensive,
+			Local: h.Messages},
 		{Name: "chats", Route: "GET /messages/{id}", Scope: keys.Read, Query: "chat", Flags: call.Expensive, Local: h.Message},
 		{Name: "read", Route: "POST /chats/{chat}/read", Scope: keys.Send, Number: 26, Flags: call.HasBody | call.Repeatable,
 			Owner: h.MarkRead},
@@ -193,6 +194,14 @@ func (h *Handler) readChats(
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
 	}
+	calls, err := rest.BoolArg(req, "calls")
+	if err != nil {
+		return rest.RejectError(h.Log, req, err)
+	}
+	if calls {
+		log = chats.WithCalls(log)
+	}
+
 	known, err := h.Exists(ctx, req.Cliente)
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)

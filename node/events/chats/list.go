@@ -23,6 +23,8 @@ type Chat struct {
 	Last   json.RawMessage `json:"last_message"`
 	Unread int             `json:"unread"`
 
+	MissedCallAt string `json:"missed_call_at,omitempty"` // the last one, even if it has been read
+
 	BotPause // Reader leaves it to its caller
 
 	// PreviousNumber is the number that the account had at the last message, if it is now linked to another one.
@@ -68,6 +70,9 @@ func (r Reader) Chats(ctx context.Context, c ownership.Cliente, f Filter, from s
 	}
 	if covered < len(threads) {
 		next = FormatCursor(threads[covered-1].Last)
+	}
+	if err := r.findMissedCalls(ctx, c, threads[:covered]); err != nil {
+		return nil, "", err
 	}
 	linked, err := r.Log.LinkedNumber(ctx, c)
 	if err != nil {
@@ -125,6 +130,7 @@ func (r Reader) threadsNamed(ctx context.Context, c ownership.Cliente, f Filter,
 // describe converts a thread and its last message to the API form. linked is the account's number, or "".
 func describe(t *thread, last *Message, linked string) Chat {
 	chat := Chat{Chat: t.Chat, Name: ptr.NonZero(t.name()), Group: address.IsGroup(t.Chat), Last: last.JSON, Unread: t.unread}
+	chat.MissedCallAt = t.lastMissedCall
 	if linked != "" && last.stored.Own != linked {
 		chat.PreviousNumber = last.stored.Own
 	}

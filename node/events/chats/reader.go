@@ -12,6 +12,8 @@ import (
 
 // Log holds the events of all accounts, and their index. Chats are named by JID.
 type Log interface {
+	CallLog
+
 	// CatchUp indexes, for a limited time, the events that an earlier release has stored. It reports whether none are left.
 	CatchUp(ctx context.Context, c ownership.Cliente) (complete bool, err error)
 	// ChatsBefore returns up to limit chats whose last message is older than before, newest first. If unread is true, it omits the chats

@@ -3,6 +3,7 @@ package chats
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"session-manager/node/account"
@@ -15,23 +16,27 @@ const maxUnread = 2000
 
 // thread is a chat under all of its addresses.
 type thread struct {
-	account.IndexedChat                      // the address at which the chat is listed
-	other               *account.IndexedChat // a person's other address, or nil if it has no messages
-	person              account.NamedPerson  // zero for a group
+	account.IndexedChat                       // the row at which the chat is listed
+	others              []account.IndexedChat // a person's other rows: see WithCalls
+	person              account.NamedPerson   // zero for a group
 	unread              int
+	lastMissedCall      string // a time, or ""
 }
 
 func (t *thread) name() string { return cmp.Or(t.person.Name, t.Name) }
 
 // newest returns the place of the last message under either address.
 func (t *thread) newest() account.Place {
-	if t.other != nil && t.other.Last.Compare(t.Last) > 0 {
-		return t.other.Last
+	last := t.Last
+	for _, row := range t.others {
+		if row.Last.Compare(last) > 0 {
+			last = row.Last
+		}
 	}
-	return t.Last
+	return last
 }
 
-// threadsOf returns the threads of the first rows that match a filter, up to limit. A person with two rows is listed only at the newer
+// threadsOf returns the threads of the first rows that match a filter, up to limit. A person with several rows is listed only at the newest
 // one. That rule needs no memory of earlier pages, so it holds across them.
 func (r Reader) threadsOf(ctx context.Context, c ownership.Cliente, f Filter, rows []account.IndexedChat, limit int) ([]*thread, error) {
 	jids := make([]string, len(rows))
@@ -63,27 +68,48 @@ func (r Reader) threadsOf(ctx context.Context, c ownership.Cliente, f Filter, ro
 	return threads[:min(limit, len(threads))], nil
 }
 
-// mergeAddresses sets the other address of each thread, and removes the threads that are listed there. A list of unread chats doesn't
+// mergeAddresses sets the other rows of each thread, and removes the threads that are listed there. A list of unread chats doesn't
 // visit an address that has only a reminder, so such a thread stays at its older address.
 func (r Reader) mergeAddresses(ctx context.Context, c ownership.Cliente, f Filter, threads []*thread) ([]*thread, error) {
-	var jids []string
+	rows, err := rowsOf(ctx, c, threads, r.Log.ChatsAt)
 	for _, t := range threads {
+		t.others = slices.DeleteFunc(rows[t], func(row account.IndexedChat) bool {
+			return row.Chat == t.Chat && row.MissedCallAt.IsZero() == t.MissedCallAt.IsZero()
+		})
+	}
+
+	return slices.DeleteFunc(threads, func(t *thread) bool {
+		return slices.ContainsFunc(t.others, func(row account.IndexedChat) bool {
+			return row.Last.Compare(t.Last) > 0 && (!f.Unread || row.HasUnread())
+		})
+	}), err
+}
+
+// rowsOf returns the rows that one call of find has for the addresses of each thread. It omits threads without any.
+func rowsOf(
+	ctx context.Context, c ownership.Cliente, threads []*thread,
+	find func(context.Context, ownership.Cliente, []string) ([]account.IndexedChat, error),
+) (map[*thread][]account.IndexedChat, error) {
+	if len(threads) == 0 {
+		return nil, nil
+	}
+
+	byJID := make(map[string][]*thread)
+	for _, t := range threads {
+		byJID[t.Chat] = append(byJID[t.Chat], t)
 		if jid := otherAddress(t.Chat, t.person); jid != "" {
-			jids = append(jids, jid)
+			byJID[jid] = append(byJID[jid], t)
 		}
 	}
-	if len(jids) == 0 {
-		return threads, nil
+
+	found, err := find(ctx, c, slices.Collect(maps.Keys(byJID)))
+	rows := make(map[*thread][]account.IndexedChat)
+	for _, row := range found {
+		for _, t := range byJID[row.Chat] {
+			rows[t] = append(rows[t], row)
+		}
 	}
-	rows, err := r.Log.ChatsAt(ctx, c, jids)
-	others := make(map[string]*account.IndexedChat, len(rows))
-	for i := range rows {
-		others[rows[i].Chat] = &rows[i]
-	}
-	for _, t := range threads {
-		t.other = others[otherAddress(t.Chat, t.person)]
-	}
-	return slices.DeleteFunc(threads, func(t *thread) bool { return t.newest() != t.Last && (!f.Unread || t.other.HasUnread()) }), err
+	return rows, err
 }
 
 // countUnread sets the number of unread messages of each thread. What was read under one of a person's addresses counts for both.
@@ -95,16 +121,15 @@ func (r Reader) countUnread(ctx context.Context, c ownership.Cliente, threads []
 		if otherRead <= row.Read {
 			otherRead = 0
 		}
-		if row.LastIncoming > max(row.Read, otherRead) {
+		if row.LastIncoming > max(row.Read, otherRead) && byJID[row.Chat] == nil {
 			byJID[row.Chat], byRead[otherRead] = t, append(byRead[otherRead], row.Chat)
 		}
 	}
 	for _, t := range threads {
-		if t.other == nil {
-			add(t, &t.IndexedChat, 0)
-		} else {
-			add(t, &t.IndexedChat, t.other.Read)
-			add(t, t.other, t.Read)
+		rows := append([]account.IndexedChat{t.IndexedChat}, t.others...)
+		read := slices.MaxFunc(rows, func(a, b account.IndexedChat) int { return cmp.Compare(a.Read, b.Read) }).Read
+		for i := range rows {
+			add(t, &rows[i], read)
 		}
 	}
 	for read, jids := range byRead {

@@ -20,6 +20,8 @@ type indexedLog struct {
 	a    *store.Account
 	hold *ownership.Hold
 	send func(account.Send) error
+
+	withCalls bool // lists include missed calls
 }
 
 func onIndexedLog(t *testing.T, test func(t *testing.T, l *indexedLog)) {
@@ -32,7 +34,7 @@ func newIndexedLog(t *testing.T, url string) *indexedLog {
 	a, device, hold := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
 	return &indexedLog{t, s, a, hold, func(send account.Send) error {
 		return storetest.ErrorOf(storetest.Reserve(storetest.Context(t), a, storetest.Stores(device), send))
-	}}
+	}, false}
 }
 
 func (l *indexedLog) must(err error) {

@@ -55,6 +55,10 @@ func (w *Writer) MarkRead(ctx context.Context, mark account.ReadMark) error {
 	if err := w.catchUp(ctx); err != nil {
 		return err
 	}
+	if err := w.markCallsRead(ctx, mark); err != nil {
+		return err
+	}
+
 	addresses := safeKeys(mark.Chat)
 	position, err := w.lastPosition(ctx, addresses, safeKeys(mark.IDs))
 	if !mark.Until.IsZero() {
@@ -100,6 +104,10 @@ func (w *Writer) MarkAllRead(ctx context.Context) error {
 		return err
 	}
 	return w.guard.Transact(ctx, func(ctx context.Context) error {
+		if _, err := w.guard.DB.Exec(ctx, "UPDATE missed_calls SET seen = true WHERE cliente = $1 AND NOT seen", w.cliente()); err != nil {
+			return err
+		}
+
 		_, err := w.guard.DB.Exec(ctx, `UPDATE chats SET receipt_position = last_incoming,
 			read_position = CASE WHEN read_position < last_incoming THEN last_incoming ELSE read_position END
 			WHERE cliente = $1 AND (read_position < last_incoming OR receipt_position < last_incoming)`, w.cliente())

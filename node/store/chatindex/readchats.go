@@ -46,13 +46,17 @@ func scanChat(row dbutil.Scannable) (c account.IndexedChat, err error) {
 
 // CountUnread returns the number of unread messages in each chat, up to most. Messages up to the position read count as read.
 func (x *Index) CountUnread(ctx context.Context, c ownership.Cliente, chats []string, read int64, most int) (map[string]int, error) {
-	counts := make(map[string]int, len(chats))
+	return x.countByChat(ctx, countUnreadSQL, int64(c), chats, read, int64(most))
+}
+
+func (x *Index) countByChat(ctx context.Context, query string, args ...any) (map[string]int, error) {
+	counts := make(map[string]int)
 	_, err := queryAll(ctx, x, func(row dbutil.Scannable) (chat string, err error) {
 		var n int
 		err = row.Scan(&chat, &n)
 		counts[chat] = n
 		return chat, err
-	}, countUnreadSQL, int64(c), chats, read, int64(most))
+	}, query, args...)
 	return counts, err
 }
 

@@ -76,12 +76,20 @@ func idOfMessage(message json.RawMessage) string {
 	return m.ID
 }
 
+func (l *indexedLog) reader() chats.Reader {
+	r := storetest.ChatReader(l.s)
+	if l.withCalls {
+		r.Log = chats.WithCalls(r.Log)
+	}
+	return r
+}
+
 // wantList checks the list of chats with each page size. A chat is "JID NAME LAST_MESSAGE_ID UNREAD".
 func (l *indexedLog) wantList(f chats.Filter, want ...string) {
 	l.t.Helper()
 	for limit := 1; limit <= len(want)+1; limit++ {
 		got := allPages(l.t, limit, func(cursor string) (page []string, next string, err error) {
-			list, next, err := storetest.ChatReader(l.s).Chats(storetest.Context(l.t), 5, f, cursor, limit)
+			list, next, err := l.reader().Chats(storetest.Context(l.t), 5, f, cursor, limit)
 			for _, c := range list {
 				name := "-"
 				if c.Name != nil {
@@ -102,7 +110,7 @@ func (l *indexedLog) wantMessages(chat types.JID, want ...string) {
 	l.t.Helper()
 	for limit := 1; limit <= len(want)+1; limit++ {
 		got := allPages(l.t, limit, func(cursor string) (page []string, next string, err error) {
-			list, next, err := storetest.ChatReader(l.s).Messages(storetest.Context(l.t), 5, []string{chat.String()}, cursor, limit)
+			list, next, err := l.reader().Messages(storetest.Context(l.t), 5, []string{chat.String()}, cursor, limit)
 			for _, m := range list {
 				page = append(page, idOfMessage(m))
 			}

@@ -39,10 +39,12 @@ const (
 func (x *Index) PlacesBefore(
 	ctx context.Context, c ownership.Cliente, chat string, before account.Place, limit int,
 ) ([]account.Place, error) {
-	return queryAll(ctx, x, func(row dbutil.Scannable) (p account.Place, err error) {
-		err = row.Scan(&p.Position, &p.Sequence)
-		return p, err
-	}, placesBeforeSQL, int64(c), chat, before.Position, before.Sequence, int64(limit))
+	return queryAll(ctx, x, scanPlace, placesBeforeSQL, int64(c), chat, before.Position, before.Sequence, int64(limit))
+}
+
+func scanPlace(row dbutil.Scannable) (p account.Place, err error) {
+	err = row.Scan(&p.Position, &p.Sequence)
+	return p, err
 }
 
 // RecentMessages returns the sequence numbers of a chat's latest 100 messages that are younger than age, by the database's clock.

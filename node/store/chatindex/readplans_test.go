@@ -23,6 +23,11 @@ var indexReads = []struct{ name, args, indexes string }{
 	{"chatindex.countUnreadSQL", "5, '{busy," + oddNumbers + "}', 0, 20", "PRIMARY messages_by_chat"},
 	{"chatindex.placesBeforeSQL", "5, 'busy', 1000, 1000, 51", "messages_by_chat"},
 	{"chatindex.placesBeforeSQL", "5, '3', 9000000, 9000000, 51", "messages_by_chat"},
+	{"chatindex.callersBeforeSQL", "5, 9000000, 9000000, 51, true", "missed_calls_by_time PRIMARY PRIMARY"},
+	{"chatindex.callersAtSQL", "5, '{busy," + oddNumbers + "}'", "missed_calls_last PRIMARY"},
+	{"chatindex.countUnreadCallsSQL", "5, '{busy," + oddNumbers + "}', 0, 20", "missed_calls_last missed_calls_by_chat PRIMARY"},
+	{"chatindex.callsBeforeSQL", "5, 'busy', 1000, 1000, 51", "missed_calls_by_chat"},
+	{"chatindex.callsAtSQL", "5, '{" + oddNumbers + "}'", "PRIMARY"},
 	{"chatindex.recentSQL", "5, 'busy', 1000000", "messages_by_chat"},
 	{"chatindex.withIDSQL", "5, 'M7', 0, 1, 10000", "messages_by_id"},
 	{"chatindex.withIDSQL", "5, 'popular', 0, 1, 10000", "messages_by_id"},
@@ -47,13 +52,15 @@ var indexReads = []struct{ name, args, indexes string }{
 const oddNumbers = "1,3,5,7,9,11,13,15,17,19,21,23,25,27,29,31,33,35,37,39"
 
 // busyAccountSQL gives account 5 events. Half of them are one chat each, a quarter are in the chat "busy", and the rest are reactions to
-// the message "popular".
+// the message "popular". Each is a missed call too.
 func busyAccountSQL(events int) string {
 	return `INSERT INTO events (cliente, sequence, id, event, identity, happened_at, payload, node, generation, revision, created_at, indexed)
 		SELECT 5, n, 'evt', 'message', n, n, repeat('payload ', 40), 'n1', 1, 1, n, true FROM ` + storetest.NumbersUpTo(events) + `;
 		INSERT INTO messages (cliente, sequence, position, kind, seen, chat, message_id)
 		SELECT 5, n, n, CASE WHEN n % 4 = 0 THEN 2 ELSE 0 END, false, CASE WHEN n % 2 = 0 THEN 'busy' ELSE n::text END,
-			CASE WHEN n % 4 = 0 THEN 'popular' ELSE 'M' || n END FROM ` + storetest.NumbersUpTo(events)
+			CASE WHEN n % 4 = 0 THEN 'popular' ELSE 'M' || n END FROM ` + storetest.NumbersUpTo(events) + `;
+		INSERT INTO missed_calls (cliente, sequence, position, ended_at, is_last, chat)
+		SELECT 5, sequence, position, 1, NULLIF(chat <> 'busy' OR sequence = 2, false), chat FROM messages WHERE cliente = 5`
 }
 
 // quietAccountsSQL gives other accounts one message each.
@@ -94,15 +101,15 @@ func TestChatsReadLittleOfALongLogOnPostgres(t *testing.T) {
 					}
 				}
 			}
-			for _, table := range []string{"events", "messages", "chats"} {
+			for _, table := range []string{"events", "messages", "chats", "missed_calls"} {
 				exec(fmt.Sprintf("ALTER TABLE %s SET (autovacuum_enabled = false)", table))
 			}
 			if statistics == "old" {
-				exec(quietAccountsSQL(events/4) + "; ANALYZE events, messages, chats")
+				exec(quietAccountsSQL(events/4) + "; ANALYZE events, messages, chats, missed_calls")
 			}
 			exec(busyAccountSQL(events))
 			check(statistics)
-			exec("ANALYZE events, messages, chats")
+			exec("ANALYZE events, messages, chats, missed_calls")
 			check("current")
 		})
 	}

@@ -67,6 +67,8 @@ var Tables = []Table{
 	{Name: "messages", Account: "cliente", ErasedBy: cascade, Person: withEvents, Number: conversations, Content: None},
 	{Name: "chats", Key: "cliente, chat", Account: "cliente", Bounded: true, ErasedBy: trigger,
 		Person: withEvents, Number: conversations, Content: None},
+	{Name: "missed_calls", Key: "cliente, sequence", Account: "cliente", ErasedBy: cascade,
+		Person: withEvents, Number: DeletedWithNumber, Content: None},
 	{Name: "search_terms", Account: "cliente", ErasedBy: cascade,
 		Person: withEvents, Number: conversations, Content: withEvents, Plain: []string{"postings"}},
 	{Name: "unindexed_events", Account: "cliente", ErasedBy: trigger, Person: None, Number: None, Content: None},

@@ -109,7 +109,7 @@ func (c *toolCall) listChats(ctx context.Context) (any, error) {
 		}
 		pageEnd
 	}
-	err := c.getPage("GET /chats", &page, "q", c.args["query"], "unread", c.args["unread"])
+	err := c.getPage("GET /chats", &page, "q", c.args["query"], "unread", c.args["unread"], "calls", "true")
 	if err != nil {
 		return nil, err
 	}
@@ -152,7 +152,7 @@ func (c *toolCall) readChat(ctx context.Context) (any, error) {
 		at, cursorErr = c.endOfLog(ctx)
 	}
 	var page storedPage
-	if err := cmp.Or(c.getPage("GET /chats/{chat}/messages", &page, "chat", c.args["chat"]), cursorErr); err != nil {
+	if err := cmp.Or(c.getPage("GET /chats/{chat}/messages", &page, "chat", c.args["chat"], "calls", "true"), cursorErr); err != nil {
 		return nil, err
 	}
 	slices.Reverse(page.Messages)

@@ -67,7 +67,7 @@ func readTools() []tool {
 		description: "List chats with people and groups, most recent first, each with its unread count and the start of its last message.",
 		params: []param{
 			{name: "query", about: "Only chats whose name or number contains this text."},
-			{name: "unread", kind: boolean, about: "Only chats with unread messages."},
+			{name: "unread", kind: boolean, about: "Only chats with unread messages or missed calls."},
 			limitParam, cursorParam, accountParam,
 		},
 	}, {

@@ -185,7 +185,7 @@ func (s *Service) ClearUnreadMark(ctx context.Context, name string) error {
 
 // resetUnreadCount marks these messages of a chat, and all earlier ones, as read in the chat index.
 func (s *Service) resetUnreadCount(ctx context.Context, c chat, messages []account.Event) error {
-	mark := account.ReadMark{Chat: c.addresses, Silent: true}
+	mark := account.ReadMark{Chat: c.addresses, Silent: true, CallsUntil: account.AllCalls}
 	for _, m := range message.ParseAll(messages) {
 		mark.IDs = append(mark.IDs, m.ID)
 	}

@@ -28,7 +28,7 @@ func (rc *Receiver) handleOwnReceipt(connCtx context.Context, client *whatsmeow.
 		return true
 	}
 	chat := addr.OfChat(addr.People(connCtx, client), e.Chat, e.RecipientAlt)
-	return rc.putReadMark(connCtx, account.ReadMark{Chat: chat, IDs: e.MessageIDs})
+	return rc.putReadMark(connCtx, account.ReadMark{Chat: chat, IDs: e.MessageIDs, CallsUntil: account.AllCalls})
 }
 
 // HandleChatMark stores that a chat was marked as read in the phone's list of chats. WhatsApp doesn't repeat that change, so it is lost if
@@ -38,6 +38,7 @@ func (rc *Receiver) HandleChatMark(connCtx context.Context, client *whatsmeow.Cl
 		return
 	}
 	mark := account.ReadMark{Chat: addr.OfChat(addr.People(connCtx, client), e.JID, types.EmptyJID), Silent: true}
+	mark.CallsUntil = e.Timestamp
 	for _, m := range e.Action.GetMessageRange().GetMessages() {
 		mark.IDs = append(mark.IDs, m.GetKey().GetID())
 	}

@@ -35,13 +35,14 @@ func (s *Sender) MarkRead(ctx context.Context, m *account.MarkRead) error {
 	err := s.inChat(ctx, m.Chat, func(client *whatsmeow.Client, chat types.JID) (err error) {
 		mark.Chat = addr.OfChat(addr.People(ctx, client), chat, types.EmptyJID)
 		if len(m.IDs) == 0 {
+			mark.CallsUntil = account.AllCalls
 			mark.IDs, err = s.readChat(ctx, client, chat, mark.Chat)
 		} else {
 			mark.IDs, err = s.readMessages(ctx, client, chat, *m)
 		}
 		return err
 	})
-	if err != nil || len(mark.IDs) == 0 {
+	if err != nil {
 		return err
 	}
 	// The mark is stored last, because a retry for the whole chat finds the messages only while they are unread.

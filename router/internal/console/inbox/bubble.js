@@ -7,7 +7,7 @@ import {Avatar, Button, Icon} from "../lib/ui.js";
 import {authorOf} from "./addresses.js";
 import {Attachment} from "./attachment.js";
 import {Buttons, Cards} from "./cards.js";
-import {absence, senderName, summary} from "./labels.js";
+import {absence, missedCall, senderName, summary} from "./labels.js";
 import {RichText} from "./richtext.js";
 import {plainText} from "./text.js";
 import {textBelowCards} from "./timeline.js";
@@ -57,6 +57,7 @@ export function Summary({message}) {
 export function Bubble(props) {
   const {message: m, startsRun, isTarget, context} = props;
   const showsSender = m.is_group && !m.from_me, failed = m.from_me && m.ack === -1;
+  const canQuote = !m.revoked && !failed && !missedCall(m);
   const canRevoke = m.from_me && !m.revoked && !failed && Date.now() - Date.parse(m.timestamp) < revokeWindow;
   const classes = [m.from_me ? "out" : "in", startsRun && "first", showsSender && "indented", isTarget && "target", failed && "failed"];
   return html`<li class="inbox-message ${classes.filter(Boolean).join(" ")}" data-id=${m.id}>
@@ -80,7 +81,7 @@ export function Bubble(props) {
       </small>`}
       ${!m.revoked && m.reactions.length > 0 && html`<${Reactions} reactions=${m.reactions} nameOf=${context.nameOf} />`}
     </div>
-    ${context.reply && !m.revoked && !failed && html`<${Button} kind="ghost" small icon="reply" class="inbox-reply" label=${t("Reply")}
+    ${context.reply && canQuote && html`<${Button} kind="ghost" small icon="reply" class="inbox-reply" label=${t("Reply")}
       onClick=${() => context.reply?.(m)} />`}
     ${context.revoke && canRevoke && html`<${Button} kind="ghost" small icon="trash" class="inbox-delete" label=${t("Delete for everyone")}
       onClick=${() => context.revoke?.(m)} />`}

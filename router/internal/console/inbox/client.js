@@ -16,7 +16,7 @@ export class Client {
 
   /** @param {string} q @param {Filter} filter @param {string | null} cursor @returns {Promise<Page<Chat>>} */
   chats(q, filter, cursor, limit = 30) {
-    return this.#page("chats", "chats", {q, unread: filter === "unread", needs_person: filter === "needs_person", cursor, limit});
+    return this.#pageWithCalls("chats", "chats", {q, unread: filter === "unread", needs_person: filter === "needs_person", cursor, limit});
   }
 
   /** unread returns the number of unread messages, or at least 100. */
@@ -29,7 +29,7 @@ export class Client {
   async chat(jid) { return (await this.chats(jid, "all", null)).items[0] ?? null; }
 
   /** @param {string} chat @param {string | null} cursor @returns {Promise<Page<Message>>} */
-  messages(chat, cursor) { return this.#page(`chats/${escape(chat)}/messages`, "messages", {cursor, limit: 50}); }
+  messages(chat, cursor) { return this.#pageWithCalls(`chats/${escape(chat)}/messages`, "messages", {cursor, limit: 50}); }
 
   /** @param {string} q @param {string | null} cursor @returns {Promise<Page<Message>>} */
   async search(q, cursor) {
@@ -94,6 +94,15 @@ export class Client {
   file(m, {thumbnail, signal}) {
     const query = {...Object.fromEntries(new URLSearchParams(m.media?.url?.split("?")[1])), thumbnail: thumbnail && 1};
     return send("GET", `messages/${escape(m.id)}/media`, {cliente: this.cliente, query, signal});
+  }
+
+  /**
+   * #pageWithCalls includes missed calls, unless the request reaches a node of release 1.0, which rejects the parameter.
+   * @param {string} path @param {string} field @param {import("../lib/api.js").Options["query"]} query
+   */
+  #pageWithCalls(path, field, query) {
+    return this.#page(path, field, {...query, calls: true})
+      .catch(e => e.code === "INVALID_REQUEST" ? this.#page(path, field, query) : Promise.reject(e));
   }
 
   /** @param {string} path @param {string} field @param {import("../lib/api.js").Options["query"]} query */

@@ -63,6 +63,8 @@ export default {
   "Message sent.": "Mensaje enviado.",
   "Messages": "Mensajes",
   "Messages that this account sends and receives appear here.": "Aquí aparecen los mensajes que esta cuenta envía y recibe.",
+  "Missed video call": "Videollamada perdida",
+  "Missed voice call": "Llamada perdida",
   "More actions for this chat": "Más acciones para este chat",
   "Needs a person": "Por atender",
   "New chat": "Nuevo chat",

@@ -15,7 +15,7 @@ import {useStore} from "./store.js";
 import {Thread} from "./thread.js";
 
 const eventTypes = "message,message.sent,message.ack,message.edited,message.revoked,message.reaction,message.undecryptable,poll.vote," +
-  "group.update,outbox.failed,contact.opted_out,contact.opted_in,chat.needs_person";
+  "group.update,outbox.failed,contact.opted_out,contact.opted_in,chat.needs_person,call.ended";
 
 /**
  * Drafts by account and chat. They survive a visit to another view, and end when the user signs out.

@@ -59,8 +59,18 @@ const kindsByField = [
 /** fieldKind returns the kind of content that a field of a message holds. @param {keyof Message} field */
 export const fieldKind = field => kindsByField.find(([name]) => name === field)?.[1];
 
+/** @type {Map<string | undefined, Kind>} */
+const missedCalls = new Map([
+  ["missed_call", {icon: "phone", label: t("Missed voice call")}],
+  ["missed_video_call", {icon: "video", label: t("Missed video call")}],
+]);
+
+/** missedCall returns the kind of a missed call, or null for a message. @param {Message} m */
+export const missedCall = m => missedCalls.get(m.type) ?? null;
+
 /** absence says why a message's content can't be shown, or returns null if it can. @param {Message} m @returns {Kind | null} */
 export function absence(m) {
+  if (missedCall(m)) return missedCall(m);
   if (m.revoked) return {icon: "ban", label: t("This message was deleted.")};
   if (isViewOnce(m)) return {icon: "phone", label: t("View-once message. Open it on the phone.")};
   if (currentText(m) || m.media || kindsByField.some(([field]) => m[field])) return null;

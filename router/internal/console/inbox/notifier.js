@@ -1,6 +1,7 @@
 // Decides which chats get a browser notification. It compares lists of chats, because most tabs have no event stream.
 import {t} from "../lib/i18n.js";
 import {href, navigate} from "../lib/route.js";
+import {messageKey} from "./addresses.js";
 import {chatTitle} from "./labels.js";
 
 /** @import {Chat, ChatMessage as Message} from "#api" */
@@ -15,8 +16,8 @@ export class Notifier {
   #start;
   /** @type {Map<string, Chat>} Each chat that a person should look at, or that was recent, at the previous check. */
   #previous = new Map();
-  /** @type {Map<string, string | undefined>} The ID of the message in each chat's latest notification. */
-  #announced = new Map();
+  /** @type {Set<string>} The announced messages. A chat's last one can alternate, because nodes of release 1.0 list no calls. */
+  #announced = new Set();
   #inbox;
   #allChats;
 
@@ -51,13 +52,13 @@ export class Notifier {
     const message = last.from_me ? (await this.#inbox.client.messages(chat.chat, null)).items.find(m => !m.from_me) : last;
     const name = chatTitle(chat.chat, chat);
     if (callsPerson) this.#show(t("{name} needs a person", {name}), chat, message);
-    else if (message && message.timestamp >= start && message.id !== this.#announced.get(keyOf(chat))) this.#show(name, chat, message);
+    else if (message && message.timestamp >= start && !this.#announced.has(messageKey(message))) this.#show(name, chat, message);
   }
 
   /** @param {string} title @param {Chat} chat @param {Message | undefined} message */
   #show(title, chat, message) {
     const {client, conversation} = this.#inbox;
-    this.#announced.set(keyOf(chat), message?.id);
+    if (message) this.#announced.add(messageKey(message));
     if (document.hasFocus() && conversation?.is(chat)) return;
 
     const body = message?.display_text?.slice(0, maxBodyLength);
