@@ -66,6 +66,7 @@ func (f *rollingFixture) missedCallsAreListed() func(*cluster.Node) {
 			}
 		}
 
+		f.request(n, "POST", "/contacts/check", object{"numbers": []string{caller}}, 200) // 1.0 learns no number from a call
 		f.missCall(caller)
 		wantChats("")
 		if f.isUpgraded[n] {

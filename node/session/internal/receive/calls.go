@@ -118,6 +118,14 @@ func (cs *Calls) HandleOffer(
 	connCtx context.Context, client *whatsmeow.Client, call types.BasicCallMeta, video bool, people payload.People,
 ) bool {
 	c := payload.NewCall(call, video, cs.conn.CatchingUp.Load(), people)
+
+	// whatsmeow learns no pair from a call. Without it, the caller's chat couldn't be found by their number.
+	if lid, pn := c.Caller(); !pn.IsEmpty() && lid == call.From.ToNonAD() {
+		if err := client.Store.LIDs.PutLIDMapping(connCtx, lid, pn); err != nil {
+			return false
+		}
+	}
+
 	if !cs.putCall(connCtx, &c, account.EventCall, c.ID, call.Timestamp, c.JSON()) {
 		return false
 	}
