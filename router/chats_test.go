@@ -226,7 +226,7 @@ func TestChats(t *testing.T) {
 	get("/chats?cursor=Ev3", 400, "start again from the first page")
 	get("/chats?unread=2", 400, "unread must be true or false")
 	get("/chats?q="+strings.Repeat("a", 101), 400, "q must be at most 100 characters")
-	get("/chats?of=111", 400, "use q, unread, needs_person, limit, cursor")
+	get("/chats?of=111", 400, "use q, unread, needs_person, calls, limit, cursor")
 	get("/messages/M2?chat=Ana", 400, "INVALID_RECIPIENT")
 	for _, path := range []string{"/chats", "/chats/111/messages", "/messages/M2"} {
 		if got := fetch(t, "GET", "http://"+r.public+path, "", cliente, "X-API-Key: "+some); got.code != 403 {
