@@ -57,6 +57,26 @@ func (f *fakeEvents) ChatsBefore(
 	return list[:min(limit, len(list))], nil
 }
 
+func (f *fakeEvents) CallersAt(context.Context, ownership.Cliente, []string) ([]account.IndexedChat, error) {
+	return nil, nil
+}
+
+func (f *fakeEvents) CallersBefore(context.Context, ownership.Cliente, account.Place, int, bool) ([]account.IndexedChat, error) {
+	return nil, nil
+}
+
+func (f *fakeEvents) CountUnreadCalls(context.Context, ownership.Cliente, []string, int64, int) (map[string]int, error) {
+	return nil, nil
+}
+
+func (f *fakeEvents) CallsBefore(context.Context, ownership.Cliente, string, account.Place, int) ([]account.Place, error) {
+	return nil, nil
+}
+
+func (f *fakeEvents) CallsAt(context.Context, ownership.Cliente, []int64) ([]account.IndexedMessage, error) {
+	return nil, nil
+}
+
 func (f *fakeEvents) ChatsAt(_ context.Context, _ ownership.Cliente, chats []string) ([]account.IndexedChat, error) {
 	return f.chats(func(c account.IndexedChat) bool { return slices.Contains(chats, c.Chat) }), nil
 }
@@ -206,7 +226,7 @@ func TestChats(t *testing.T) {
 	get("/chats?cursor=Ev3", 400, "start again from the first page")
 	get("/chats?unread=2", 400, "unread must be true or false")
 	get("/chats?q="+strings.Repeat("a", 101), 400, "q must be at most 100 characters")
-	get("/chats?of=111", 400, "use q, unread, needs_person, limit, cursor")
+	get("/chats?of=111", 400, "use q, unread, needs_person, calls, limit, cursor")
 	get("/messages/M2?chat=Ana", 400, "INVALID_RECIPIENT")
 	for _, path := range []string{"/chats", "/chats/111/messages", "/messages/M2"} {
 		if got := fetch(t, "GET", "http://"+r.public+path, "", cliente, "X-API-Key: "+some); got.code != 403 {

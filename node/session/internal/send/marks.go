@@ -45,6 +45,7 @@ func (s *Sender) MarkRead(ctx context.Context, m *account.MarkRead) error {
 	err := s.inChat(ctx, m.Chat, func(client *whatsmeow.Client, chat types.JID) (err error) {
 		mark.Chat = addr.OfChat(addr.People(ctx, client), chat, types.EmptyJID)
 		if len(m.IDs) == 0 {
+			mark.CallsUntil = account.AllCalls
 			mark.IDs, err = s.readChat(ctx, client, chat, mark.Chat)
 		} else {
 			mark.IDs, err = s.readMessages(ctx, client, chat, *m)
@@ -54,7 +55,7 @@ func (s *Sender) MarkRead(ctx context.Context, m *account.MarkRead) error {
 	if errors.Is(err, account.ErrNotOnWhatsApp) || errors.Is(err, account.ErrLIDUnknown) {
 		return s.markWithoutReceipts(ctx, m, err)
 	}
-	if err != nil || len(mark.IDs) == 0 {
+	if err != nil {
 		return err
 	}
 	// The mark is stored last, because a retry for the whole chat finds the messages only while they are unread.
