@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/fakechatwoot"
@@ -30,6 +31,8 @@ func TestChatwootAsAgentsSeeIt(t *testing.T) {
 		"two conversations": (*bridgeFixture).keepsAChatInItsConversation,
 		"stranger replies":  (*bridgeFixture).keepsAStrangerOut,
 		"traces":            (*bridgeFixture).tracesEverything,
+		"rejected changes":  (*bridgeFixture).correctsRejectedChanges,
+		"rejected deletion": (*bridgeFixture).reportsARejectedDeletion,
 		"proxy":             (*bridgeFixture).distrustsAProxys404,
 		"secret":            (*bridgeFixture).showsAResetSecret,
 		"blocked":           (*bridgeFixture).leavesBlockedContactsAlone,
@@ -231,6 +234,41 @@ func (b *bridgeFixture) tracesEverything() {
 	attributes := object{"from": "jid:" + lid, "id": "NOISE1", "type": "text", "t": fmt.Sprint(time.Now().Unix())}
 	b.must(b.sendStanza(waitCtx(b.t), b.c, "message", attributes, `[{"tag":"enc","attrs":{"v":"2","type":"msg"},"content":"noise"}]`))
 	wantNext("incoming: [A message can't be read here. If it doesn't follow in a moment, open it on the phone.]")
+}
+
+func (b *bridgeFixture) reportsARejectedDeletion() {
+	ben, conversation := b.open()
+	sent := b.answer(deskMessage{Conversation: conversation, Content: "Wrong chat"})
+	b.waitStatus(sent, "delivered", "")
+
+	b.inject(fault.Fault{Kind: fault.Nack, Code: 403, Count: 1})
+	b.desk.Delete(sent)
+	b.wantDesk("+"+ben, "incoming: Hi", "outgoing: This message was deleted",
+		"note: A message that was deleted here couldn't be deleted on WhatsApp. Delete it on the phone.")
+}
+
+func (b *bridgeFixture) correctsRejectedChanges() {
+	ben, _ := b.open()
+	path := "/messages/" + b.sendVia(b.node, "POST", "/send", b.c, textTo(ben, "At 5"))
+	want := []string{"incoming: Hi", "outgoing: At 5"}
+
+	for _, change := range []struct {
+		request keyedRequest
+		note    string
+	}{
+		{keyedRequest{"edit", "PUT", path, object{"chat": ben, "message": "At 6"}}, "edited a message:\n\nAt 6"},
+		{keyedRequest{"reaction", "POST", path + "/reaction", object{"chat": ben, "emoji": "👍"}}, "reacted with 👍"},
+		{keyedRequest{"deletion", "DELETE", path + "?chat=" + ben, nil}, "deleted this message."},
+	} {
+		b.inject(fault.Fault{Kind: fault.Nack, Code: 479, Count: 1})
+		b.roundTrip(b.node, "", change.request)
+		want = append(want, "note: This account "+change.note, "note: WhatsApp rejected this change, so the message is unchanged.")
+		b.wantDesk("+"+ben, want...)
+
+		b.doKeyed(b.node, change.request)
+		want = append(want, "note: A retry has delivered this change.")
+		b.wantDesk("+"+ben, want...)
+	}
 }
 
 func (b *bridgeFixture) distrustsAProxys404() {

@@ -55,7 +55,7 @@ type ChatwootMessage struct {
 	// Key is the ID of the event that the bridge has posted, or of the outbox item for a part of an agent's message.
 	Key          string
 	Chat         string // a JID
-	WhatsAppID   string // empty for a note, and until a part is sent
+	WhatsAppID   string // empty for most notes, and until a part is sent
 	Conversation int64  // 0 for a message that wasn't posted, because no conversation was open
 	ID           int64  // 0 until a post is confirmed
 	Ack          Ack    // as reported to Chatwoot

@@ -80,8 +80,10 @@ func (b *Bridge) Deliver(ctx context.Context, hold *ownership.Hold, w *account.W
 	if m.OutboxID != "" {
 		part, err := b.Store.MessageByKey(ctx, w, m.OutboxID)
 		switch {
-		case err != nil, e.Name == account.EventRevoked: // only a bridge queues a deletion, and the agent knows about it
+		case err != nil:
 			return err
+		case e.Name == account.EventRevoked: // only a bridge queues a deletion, and the agent knows about it
+			return c.recordDeletion(ctx, &m)
 		case part.Key != "":
 			return c.recordSentPart(ctx, part, &m)
 		}

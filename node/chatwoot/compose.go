@@ -54,6 +54,9 @@ func (c client) compose(ctx context.Context, e *account.Event, m *payload.Messag
 		if d.conversation == 0 && !d.mayOpen {
 			return nil, nil
 		}
+		if m.Source == payload.SourceAPI {
+			d.whatsAppID = m.ID + changeSuffix
+		}
 	}
 
 	if m.Group && d.kind == incoming {

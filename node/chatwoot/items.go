@@ -54,6 +54,9 @@ func (c client) reportItem(ctx context.Context, e *account.Event) error {
 		return err
 	}
 	part, err := c.Store.MessageByKey(ctx, c.webhook, item.ID)
+	if err == nil && part.Key == "" && e.Name == account.EventOutboxFailed {
+		return c.reportFailedDeletion(ctx, item.ID)
+	}
 	if err != nil || part.Key == "" || part.Ack >= account.AckDevice { // a receipt shows that an unknown outcome was a success
 		return err
 	}

@@ -79,7 +79,8 @@ func (c client) postNote(ctx context.Context, key, chat string, d *draft) error 
 	if _, isDone, err := c.earlierAttempt(ctx, key); err != nil || isDone {
 		return err
 	}
-	return ignoreDeleted(c.attempt(ctx, &account.ChatwootMessage{Key: key, Chat: chat, Conversation: d.conversation}, d))
+	record := &account.ChatwootMessage{Key: key, Chat: chat, WhatsAppID: d.whatsAppID, Conversation: d.conversation}
+	return ignoreDeleted(c.attempt(ctx, record, d))
 }
 
 // postEvent posts or withholds an event, and completes its record.
@@ -101,7 +102,7 @@ func (c client) postEvent(ctx context.Context, record *account.ChatwootMessage, 
 		}
 	}
 
-	if m.Media != nil && d.whatsAppID != "" {
+	if m.Media != nil && d.whatsAppID == m.ID {
 		if d.file, d.problem, err = c.openFile(ctx, m, tries); err != nil {
 			return err
 		}

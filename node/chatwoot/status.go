@@ -33,7 +33,7 @@ func StatusOf(parts []account.ChatwootMessage) string {
 	return StatusSent
 }
 
-// reportAck reports a receipt, or that WhatsApp has rejected a message.
+// reportAck reports a receipt, or that WhatsApp has rejected a message or a change.
 func (c client) reportAck(ctx context.Context, e *account.Event) error {
 	var receipt struct {
 		ID  string      `json:"id"`
@@ -51,6 +51,8 @@ func (c client) reportAck(ctx context.Context, e *account.Event) error {
 	for _, record := range records {
 		switch {
 		case record.ID == 0:
+		case record.Key == receipt.ID+rejectedSuffix:
+			err = c.reportRetriedChange(ctx, record, receipt.Ack)
 		case receipt.Ack > record.Ack:
 			err = c.report(ctx, record, receipt.Ack, "")
 		case receipt.Ack == account.AckError && !record.IsPart(): // the outbox may retry a part, and reports when it gives up
@@ -59,6 +61,10 @@ func (c client) reportAck(ctx context.Context, e *account.Event) error {
 		if err != nil {
 			return err
 		}
+	}
+
+	if receipt.Ack == account.AckError {
+		return c.reportRejectedChange(ctx, receipt.ID)
 	}
 	return nil
 }
