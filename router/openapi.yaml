@@ -6888,8 +6888,8 @@ components:
         unread:
           type: integer
           description: >-
-            The number of incoming messages since the account last read, wrote or reacted in the chat, up to 2,000. Always 0 with the
-            `mark_read` setting. Messages with the origin `outbox` or `automatic` don't reset it.
+            The number of incoming messages since the account last read, wrote or reacted in the chat, up to 2,000. With the
+            `mark_read` setting, only missed calls count. Messages with the origin `outbox` or `automatic` don't reset it.
           minimum: 0
     ChatSettings:
       type: object

@@ -56,6 +56,28 @@ func TestMissedCallOfAStrangerIsAnUnreadChat(t *testing.T) {
 	b.waitText("chats", "Call me")
 }
 
+func TestAutomaticReceiptsLeaveAMissedCallUnread(t *testing.T) {
+	t.Parallel()
+	f := joinShared(t, cluster.SQLite, 1).withOutbox()
+	f.set(settings{"mark_read": true})
+	f.hear(f.ana, "Hi")
+	f.missCall(f.ana)
+	f.hear(f.ana, "Call me")
+
+	for _, query := range []string{"", "&unread=true", "&unread=true&q=" + f.ana + "@s.whatsapp.net"} {
+		f.wantIn("GET", "/chats?calls=true"+query, nil, 200, `"unread":1`)
+	}
+	f.wantUnreadCount(0)
+	f.wantIn("GET", "/chats?unread=true", nil, 200, `"chats":[]`)
+
+	f.call("POST", "/chats/"+f.ana+"/read", nil, 204, nil)
+	f.wantIn("GET", "/chats?calls=true&unread=true", nil, 200, `"chats":[]`)
+
+	f.missCall(f.ana)
+	f.set(settings{"mark_read": false})
+	f.wantIn("GET", "/chats?calls=true", nil, 200, `"unread":1`)
+}
+
 // missedCallsAreListed checks that an owner of either release records a missed call, and erases it with its caller.
 func (f *rollingFixture) missedCallsAreListed() func(*cluster.Node) {
 	return func(n *cluster.Node) {

@@ -61,17 +61,13 @@ func (h *Handler) Chats(ctx context.Context, req *call.Request) call.Response {
 		if err != nil {
 			return nil, err
 		}
+		if set.MarkRead { // automatic read receipts aren't recorded
+			r.Log = chats.WithMessagesRead(r.Log)
+		}
+
 		list, next, err := r.Chats(ctx, req.Cliente, filter, req.Arg("cursor"), limit)
 		if err == nil && set.HasBotPauses {
 			err = h.addBotPauses(ctx, req.Cliente, list)
-		}
-		if set.MarkRead { // automatic read receipts aren't recorded
-			for i := range list {
-				list[i].Unread = 0
-			}
-			if filter.Unread {
-				list, next = []chats.Chat{}, ""
-			}
 		}
 		return struct {
 			Chats []chats.Chat `json:"chats"`

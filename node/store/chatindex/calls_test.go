@@ -37,7 +37,7 @@ func TestMissedCallsAreListedOnRequest(t *testing.T) {
 		l.wantList(unread, listed(2, "- REMINDER 1"), third)
 
 		l.must(l.a.Chats.MarkAllRead(t.Context()))
-		l.wantList(unread)
+		l.wantList(unread, listed(2, "- REMINDER 1"))
 
 		l.deleteMessages("C2", "C3", "REMINDER")
 		l.wantList(chats.Filter{}, listed(1, "Ana ANSWER 0"), listed(3, "- M3 0"))

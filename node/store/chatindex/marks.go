@@ -104,10 +104,6 @@ func (w *Writer) MarkAllRead(ctx context.Context) error {
 		return err
 	}
 	return w.guard.Transact(ctx, func(ctx context.Context) error {
-		if _, err := w.guard.DB.Exec(ctx, "UPDATE missed_calls SET seen = true WHERE cliente = $1 AND NOT seen", w.cliente()); err != nil {
-			return err
-		}
-
 		_, err := w.guard.DB.Exec(ctx, `UPDATE chats SET receipt_position = last_incoming,
 			read_position = CASE WHEN read_position < last_incoming THEN last_incoming ELSE read_position END
 			WHERE cliente = $1 AND (read_position < last_incoming OR receipt_position < last_incoming)`, w.cliente())
