@@ -12,6 +12,7 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/testwait"
 )
 
 // wantUnreadCount checks the count of the account's only chat.
@@ -91,13 +92,34 @@ func TestADismissedChatNoLongerWaits(t *testing.T) {
 			f.call("DELETE", "/chats/"+f.addPhone("Ben"), nil, http.StatusNoContent, nil) // a collection's first sync reports no changes
 			f.hear(f.ana, "Buy now")
 			f.wantChat(cluster.NumberOf(f.c), "Buy now")
+			f.missCall(f.ana)
 			f.callPerson(f.ana)
 
 			dismiss(f)
 			f.waitBody(f.c, "/chats?needs_person=true", `"chats":[]`)
 			f.waitBody(f.c, "/chats", `"unread":0`, "Buy now", "bot_paused_until")
+			f.wantIn("GET", "/chats?calls=true", nil, http.StatusOK, `"unread":0`)
 		})
 	}
+}
+
+func TestThePhoneMarksAChatThatEndsWithAReminder(t *testing.T) {
+	t.Parallel()
+	f := joinShared(t, cluster.SQLite, 1).withOutbox()
+	own := cluster.NumberOf(f.c)
+	f.changeOnPhone(phone.AppStateChange{ShareKeys: true})
+	f.call("PATCH", "/chats/"+f.ana, object{"pinned": true}, http.StatusOK, nil) // a collection's first sync reports no changes
+
+	f.hear(f.ana, "Hi")
+	f.waitItem(f.enqueue(textTo(f.ana, "See you tomorrow")).ID, "sent")
+	testwait.Eventually(t, "the phone's copy", func() bool {
+		copies, err := f.Emulator.Sent(waitCtx(t), own)
+		return err == nil && len(copies) > 0
+	})
+	f.wantUnreadCount(1)
+
+	f.must(f.Emulator.MarkChat(waitCtx(t), own, phone.ChatMark{To: f.ana}))
+	f.waitBody(f.c, "/chats", `"unread":0`)
 }
 
 // importChat imports a chunk with n messages of a chat, which are older than those of the chunks before it.

@@ -7,6 +7,7 @@ import (
 
 	"go.mau.fi/whatsmeow/proto/waSyncAction"
 	"go.mau.fi/whatsmeow/types"
+	"go.mau.fi/whatsmeow/types/events"
 
 	"session-manager/node/account"
 	"session-manager/node/payload"
@@ -33,6 +34,14 @@ func (s *Session) markRead(ctx context.Context, c *account.MarkRead) error {
 		s.conn.Log.Warn("removing a chat's unread mark failed", "err", err)
 	}
 	return nil
+}
+
+// handleChatMark stores that a chat was marked as read in the phone's list of chats. WhatsApp doesn't repeat that change, so it is lost if
+// the store fails. Marking a chat as unread is only a reminder on the phone, and changes no count.
+func (s *Session) handleChatMark(connCtx context.Context, people payload.People, e *events.MarkChatAsRead) {
+	if e.Action.GetRead() {
+		_, _ = s.chatState().MarkRangeRead(connCtx, addr.OfChat(people, e.JID, types.EmptyJID), e.Action.GetMessageRange(), e.Timestamp)
+	}
 }
 
 // dismissChat records that another device has cleared or deleted a chat, or blocked its person. It returns false if the store failed.

@@ -160,7 +160,7 @@ func (s *Session) handleNotification(connCtx context.Context, client *whatsmeow.
 	case *events.PrivacySettings:
 		return s.profile().HandlePrivacy(connCtx, client, e)
 	case *events.MarkChatAsRead:
-		s.receiver.HandleChatMark(connCtx, client, e)
+		s.handleChatMark(connCtx, people, e)
 	case *events.ClearChat:
 		s.dismissChat(connCtx, people, e.JID, e.Action.GetMessageRange(), e.Timestamp)
 	case *events.DeleteChat:

@@ -2,7 +2,7 @@ package phone
 
 import (
 	"cmp"
-	"slices"
+	"time"
 
 	"go.mau.fi/whatsmeow/appstate"
 	"go.mau.fi/whatsmeow/proto/waCommon"
@@ -35,19 +35,34 @@ func (ps *Phones) MarkChat(number string, mark ChatMark) error {
 	})
 }
 
-// lastMessageRange returns the range that ends with the last incoming message of a chat, or nil if there is none.
-func (p *Phone) lastMessageRange(chat string) *waSyncAction.SyncActionMessageRange {
+// lastMessageRange returns the range that ends with the last message that a chat got from others or from a linked device, or nil.
+func (p *Phone) lastMessageRange(chat string) (covered *waSyncAction.SyncActionMessageRange) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, m := range slices.Backward(p.inbox) {
-		if m.chatJID() == chat {
-			key, at := &waCommon.MessageKey{RemoteJID: &chat, FromMe: proto.Bool(false), ID: proto.String(m.ID)}, proto.Int64(m.At.Unix())
-			return &waSyncAction.SyncActionMessageRange{
-				LastMessageTimestamp: at, Messages: []*waSyncAction.SyncActionMessage{{Key: key, Timestamp: at}},
-			}
+
+	var last time.Time
+	extend := func(id string, fromMe bool, at time.Time) {
+		if at.Before(last) {
+			return
+		}
+		last = at
+		key := &waCommon.MessageKey{RemoteJID: &chat, FromMe: &fromMe, ID: &id}
+		covered = &waSyncAction.SyncActionMessageRange{
+			LastMessageTimestamp: new(at.Unix()), Messages: []*waSyncAction.SyncActionMessage{{Key: key, Timestamp: new(at.Unix())}},
 		}
 	}
-	return nil
+
+	for _, m := range p.inbox {
+		if m.chatJID() == chat {
+			extend(m.ID, false, m.At)
+		}
+	}
+	for _, m := range p.copies {
+		if m.To == chat || server.LIDOf(m.To)+"@lid" == chat {
+			extend(m.ID, true, m.At)
+		}
+	}
+	return covered
 }
 
 // chatJID returns the JID of the message's group, or its sender's LID.

@@ -1,6 +1,7 @@
 package chatstate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,36 +17,46 @@ import (
 )
 
 // Dismiss records that the account has cleared or deleted a chat, or blocked its person, at a time. The covered messages count as read,
-// and the chat no longer needs a person unless a later one has arrived. A nil range covers the messages up to that time.
+// and the chat no longer needs a person unless a later one has arrived.
 func (s *Service) Dismiss(ctx context.Context, jids address.Chat, covered *waSyncAction.SyncActionMessageRange, at time.Time) error {
-	latest, err := s.latestMessages(ctx, chat{addresses: jids})
-	if err != nil {
+	if hasLater, err := s.MarkRangeRead(ctx, jids, covered, at); err != nil || hasLater {
 		return err
 	}
+	return s.Pauses.EndWait(ctx, jids, at)
+}
 
-	end := covered.GetLastMessageTimestamp()
-	if end == 0 {
-		end = at.Unix()
+// MarkRangeRead marks the covered messages of a chat, and its missed calls up to a time, as read without receipts. A nil range covers the
+// messages up to that time. hasLater reports whether an incoming message follows the range.
+func (s *Service) MarkRangeRead(
+	ctx context.Context, jids address.Chat, covered *waSyncAction.SyncActionMessageRange, at time.Time,
+) (hasLater bool, err error) {
+	events, err := s.latestMessages(ctx, chat{addresses: jids})
+	if err != nil {
+		return false, err
 	}
-	var listed []string // a range may list the messages that it covers in its last second
+	latest := message.ParseAll(events)
+
+	end := cmp.Or(covered.GetLastMessageTimestamp(), at.Unix())
+	var listed []string // a range may list its last messages, to say where in its last second it ends
 	for _, m := range covered.GetMessages() {
 		listed = append(listed, m.GetKey().GetID())
 	}
+	var lastListed int64
+	for _, m := range latest {
+		if slices.Contains(listed, m.ID) {
+			lastListed = max(lastListed, m.Entry.Sequence)
+		}
+	}
 
-	mark := account.ReadMark{Chat: jids, IDs: listed, Silent: true}
-	hasLater := false
-	for _, m := range message.ParseAll(latest) {
-		if written := m.Entry.At.Unix(); written < end || written == end && len(listed) == 0 {
+	mark := account.ReadMark{Chat: jids, IDs: listed, Silent: true, CallsUntil: at}
+	for _, m := range latest {
+		if written := m.Entry.At.Unix(); written < end || written == end && (len(listed) == 0 || m.Entry.Sequence < lastListed) {
 			mark.IDs = append(mark.IDs, m.ID)
 		} else if !m.FromMe && !slices.Contains(listed, m.ID) {
 			hasLater = true
 		}
 	}
-
-	if err := s.Reads.MarkRead(ctx, mark); err != nil || hasLater {
-		return err
-	}
-	return s.Pauses.EndWait(ctx, jids, at)
+	return hasLater, s.Reads.MarkRead(ctx, mark)
 }
 
 // Block blocks a person and dismisses their chat, or unblocks them.
