@@ -74,6 +74,30 @@ func TestAnswersChooseOnlyWhatThePhoneShows(t *testing.T) {
 	want("a deletion", "tuesday", "")
 }
 
+// A tap can cross the deletion of its menu.
+func TestATapOnADeletedMenuChoosesNothing(t *testing.T) {
+	t.Parallel()
+	f := joinShared(t, cluster.SQLite, 1).withOutbox()
+	choices := object{"kind": "buttons", "native": true, "options": []object{{"id": "mon", "title": "Monday"}}}
+	menu := f.sendVia(f.node, "POST", "/send", f.c, textTo(f.ana, "1. Monday", object{"choices": choices}))
+	const tap = `{"templateButtonReplyMessage":{"selectedID":"mon","selectedDisplayText":"Monday","contextInfo":{"stanzaID":%q}}}`
+	want := func(option string) {
+		t.Helper()
+		var got struct {
+			Text   string
+			Choice struct{ ID string }
+		}
+		if f.call("GET", "/messages/"+f.hearRaw(false, tap, menu), nil, 200, &got); got.Text != "Monday" || got.Choice.ID != option {
+			t.Errorf("got %+v, want the title as a text, and the option %q", got, option)
+		}
+	}
+
+	f.callRejected("DELETE", "/messages/"+menu+"?chat="+f.ana, nil)
+	want("mon")
+	f.call("DELETE", "/messages/"+menu+"?chat="+f.ana, nil, 200, nil)
+	want("")
+}
+
 func TestRejectedChangesLeaveAMessageUnchanged(t *testing.T) {
 	t.Parallel()
 	f := joinShared(t, cluster.SQLite, 1).withOutbox()
@@ -136,6 +160,15 @@ func TestInboxShowsAMessagesCurrentState(t *testing.T) {
 	b.waitText("messages", "maybe")
 	b.run(chromedp.Click(bubble(mistake)+" .inbox-delete"), chromedp.Click("dialog [type=submit]"))
 	f.waitInbox(mistake, func(m *phone.Message) bool { return m.Revoked })
+}
+
+func TestAgentsAndAssistantsSeeThatAMessageDisappears(t *testing.T) {
+	t.Parallel()
+	f := joinShared(t, cluster.SQLite, 1).withOutbox()
+	f.hearRaw(false, `{"extendedTextMessage":{"text":"My address","contextInfo":{"expiration":86400}}}`)
+
+	f.useTool("read_chat", object{"chat": f.ana}, "disappears_at")
+	f.browseInbox(f.c, "/"+f.ana).waitText("messages", "Disappearing")
 }
 
 // Release 1.0 doesn't show an added option, but still returns the poll.

@@ -72,6 +72,33 @@ func TestButtonMessagesShareANumbering(t *testing.T) {
 	ask("held back by the pace", paced, "2. Tomorrow")
 }
 
+func TestChangingOnePartLeavesTheOtherNumbers(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	first := fx.mustSend(s, "first", buttonMessage(friend, "Sales", "Support"))
+	acct.backdate(-time.Hour)
+	second := fx.mustSend(s, "second", buttonMessage(friend, "Billing", "Other"))
+	want := func(options map[string]string) {
+		t.Helper()
+		for text, option := range options {
+			for _, quoted := range []string{"", first, second} {
+				if got, _ := fx.choose(acct, text, quoted); got != option {
+					t.Errorf("text %q quoting %q: got option %q, want %q", text, quoted, got, option)
+				}
+			}
+		}
+	}
+
+	edit := &account.Change{Kind: account.Edit, Of: account.Reference{ID: second}}
+	fx.mustSend(s, "edit", account.Message{To: friend, Text: "Menu\n\n3. Returns\n4. Other", Change: edit})
+	want(map[string]string{"1": "Sales", "3": "", "billing": "", "4": "Other"})
+
+	fx.mustSend(s, "deletion", account.Message{To: friend, Change: &account.Change{Kind: account.Revoke, Of: edit.Of}})
+	want(map[string]string{"2": "Support", "4": ""})
+}
+
 // A retry keeps its numbers, whatever has happened in the chat since.
 func TestRetriedButtonsKeepTheirNumbers(t *testing.T) {
 	t.Parallel()

@@ -26,6 +26,7 @@ type storedMessage struct {
 	ID, Chat, From, Phone, LID, Name string
 	Type, Text, Caption, Reason      string
 	DisplayText                      string `json:"display_text"`
+	DisappearsAt                     string `json:"disappears_at"`
 	FromMe                           bool   `json:"from_me"`
 	IsGroup                          bool   `json:"is_group"`
 	Forwarded, History               bool
@@ -94,6 +95,8 @@ type message struct {
 	Reactions []string        `json:"reactions,omitempty"`
 	Votes     map[string]int  `json:"votes,omitempty"`  // by option
 	Status    string          `json:"status,omitempty"` // of the account's own message
+
+	DisappearsAt string `json:"disappears_at,omitempty"`
 }
 
 var statusOfAck = map[string]string{"ERROR": "failed", "SERVER": "sent", "DEVICE": "delivered", "READ": "read", "PLAYED": "played"}
@@ -107,6 +110,7 @@ func (m *storedMessage) view(limit int) message {
 	if v.Deleted = m.Revoked != nil; v.Deleted {
 		return v
 	}
+	v.DisappearsAt = m.DisappearsAt
 	if m.Type != "text" {
 		v.Type = m.Type
 	}

@@ -32,6 +32,7 @@ export default {
   "Download {name}": "Descargar {name}",
   "Draft": "Borrador",
   "Earlier message": "Mensaje anterior",
+  "Disappearing": "Temporal",
   "Edited": "Editado",
   "Only the phone can show the latest edit.": "Solo el teléfono puede mostrar la última edición.",
   "Enlarge": "Ampliar",
