@@ -1,6 +1,7 @@
 package store_test
 
 import (
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -164,30 +165,81 @@ func TestSearchTermsGoWithTheirEvents(t *testing.T) {
 	})
 }
 
-func TestDeletingAPersonDropsTheSearchTermsOfTheirBlocks(t *testing.T) {
+// wantNoWordsAt checks that the index has no hash of a word for these events.
+func (f *searchFixture) wantNoWordsAt(sequences ...int64) {
+	f.t.Helper()
+	const size = account.SearchBlockSize
+	for bucket := range int64(16) {
+		storetest.Must(f.t, f.s.Search.ReadPostings(storetest.Context(f.t), 5, bucket, []int64{0, 1}, func(block int64, row []byte) {
+			for raw := range slices.Chunk(row, 4) {
+				posting := int64(binary.BigEndian.Uint32(raw))
+				if sequence := block*size + posting%size; posting >= size && slices.Contains(sequences, sequence) {
+					f.t.Errorf("bucket %d still has a word of event %d", bucket, sequence)
+				}
+			}
+		}))
+	}
+}
+
+func (f *searchFixture) eraseEva() {
+	f.t.Helper()
+	a, _ := storetest.Acquire(f.t, f.s, 5, 10)
+	storetest.Must(f.t, a.Purge.ErasePerson(storetest.Context(f.t), []string{storetest.Eva.PN.String()}, func([]byte) {}))
+}
+
+func TestSearchStaysCompleteAfterAFrequentContactIsErased(t *testing.T) {
 	t.Parallel()
 	storetest.OnBoth(t, func(t *testing.T, url string) {
-		f, ctx := newSearchFixture(t, url), storetest.Context(t)
-		f.put(account.EventMessage, "EVA", storetest.Eva, storetest.Eva.PN, `"text":"hola secreto"`)
-		for _, text := range []string{"hola", "hola " + storetest.Eva.PN.User, "hola", "hola"} {
-			f.put(account.EventMessage, fmt.Sprint("LEO", f.last), storetest.Leo, storetest.Leo.PN, `"text":"`+text+`"`)
+		const blocks = 20 // more than a search reads without the index
+		f := newSearchFixture(t, url)
+		for i := range blocks {
+			f.put(account.EventMessage, fmt.Sprint("LEO", i), storetest.Leo, storetest.Leo.PN, `"text":"hola"`)
+			f.put(account.EventMessage, fmt.Sprint("EVA", i), storetest.Eva, storetest.Eva.PN, `"text":"hola"`)
 			f.nextBlock()
 		}
-		f.update("0", "1", "2")
-		a, _ := storetest.Acquire(t, f.s, 5, 10)
-		if err := a.Purge.ErasePerson(ctx, []string{storetest.Eva.PN.String()}, func([]byte) {}); err != nil {
-			t.Fatal(err)
+		f.catchUp()
+		for range blocks {
+			storetest.Must(t, storetest.ErrorOf(f.index.Update(storetest.Context(t), 5)))
 		}
-		f.wantBlocks("2")
-		// A node that has read the block before the deletion must not store what it has read.
-		if err := f.s.Search.PutBlock(ctx, 5, account.SearchBlock{}, [][]byte{{1, 2, 3, 4}}, []int64{1, 2}); err != nil {
-			t.Fatal(err)
+
+		f.eraseEva()
+		if found := strings.Fields(f.find(5, "hola")); len(found) != blocks {
+			t.Errorf("found %s, want Leo's %d messages", found, blocks)
 		}
-		f.wantBlocks("2")
+	})
+}
+
+func TestErasedWordsLeaveTheSearchIndex(t *testing.T) {
+	t.Parallel()
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		f := newSearchFixture(t, url)
+		group := storetest.GroupJID
+		f.put(account.EventMessage, "EVA", storetest.Eva, group, `"text":"hola secreto"`)
+		f.put(account.EventMessage, "NUMBER", storetest.Leo, group, `"text":"hola `+storetest.Eva.PN.User+`"`)
+		f.put(account.EventMessage, "LEO", storetest.Leo, group, `"text":"hola"`)
+		// Even an invalid edit is indexed with the words of its target.
+		f.put(account.EventEdited, "E1", storetest.Eva, group, `"text":"forged","refers_to":{"id":"LEO"}`)
+		f.nextBlock()
+		f.put(account.EventEdited, "E2", storetest.Leo, group, `"text":"forged","refers_to":{"id":"EVA"}`)
+		f.nextBlock()
+		f.put(account.EventMessage, "ALONE", storetest.Eva, group, `"text":"hola"`)
+		f.nextBlock()
+		f.put(account.EventMessage, "LAST", storetest.Leo, group, `"text":"hola"`)
 		f.update("0", "1", "2")
-		if all, secret, number := f.find(5, "hola"), f.find(5, "secreto"), f.find(5, storetest.Eva.PN.User); len(strings.Fields(all)) != 4 ||
-			secret+number != "" {
-			t.Errorf("found %q, %q and %q, want only Leo's four messages", all, secret, number)
+
+		f.eraseEva()
+		// A node that has read the block before the erasure must not store what it has read.
+		stale := account.SearchBlock{Version: account.SearchVersion}
+		storetest.Must(t, f.s.Search.PutBlock(storetest.Context(t), 5, stale, [][]byte{{1, 2, 0, 1}}, []int64{1, 2}))
+		f.wantBlocks("0", "1")
+		f.wantNoWordsAt(1, 2, 4, account.SearchBlockSize)
+
+		for _, version := range []int{-account.SearchVersion, account.SearchVersion} {
+			versions := storetest.Column(t, f.s, "SELECT DISTINCT version FROM search_terms")
+			if got := f.find(5, "hola"); got != "LAST LEO NUMBER" || !slices.Equal(versions, []string{fmt.Sprint(version)}) {
+				t.Errorf("found %q with the versions %s, want Leo's messages with %d", got, versions, version)
+			}
+			f.update("0", "1")
 		}
 	})
 }

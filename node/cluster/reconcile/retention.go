@@ -64,6 +64,7 @@ type Retention struct {
 		PruneFiles(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneTable(ctx context.Context, name string, age time.Duration, limit int) (int64, error)
 		PruneOutbox(ctx context.Context, age time.Duration, limit int) (int64, error)
+		ExpireWaits(ctx context.Context, age time.Duration, limit int) (int64, error)
 		NeverPaired(ctx context.Context, age time.Duration, after ownership.Cliente, limit int) ([]purge.Unpaired, error)
 		DeleteUnpaired(ctx context.Context, c ownership.Cliente, t ownership.Token) error
 		PruneCrashes(ctx context.Context, age time.Duration) (int64, error)
@@ -92,6 +93,7 @@ func (r *Retention) jobs() []*job {
 	if r.Events > 0 {
 		jobs = append(jobs, batchedJob("events", 0, trimEvents), batchedJob("files", max(r.Events, minFileRetention), r.Store.PruneFiles))
 		jobs = append(jobs, batchedJob("events", r.Events, r.Store.PruneEvents), batchedJob("outbox_items", r.Events, r.Store.PruneOutbox))
+		jobs = append(jobs, batchedJob("needs_person", r.Events, r.Store.ExpireWaits))
 	}
 	if r.Keep > 0 {
 		jobs = append(jobs, r.sendsJob())

@@ -10,7 +10,7 @@ import (
 )
 
 // A posting is a big-endian uint32: 23 bits of a term's hash, and then the offset of an event in its block. Another 4 bits of the hash
-// choose the bucket. The postings of a bucket are sorted.
+// choose the bucket. The postings of a bucket are sorted. searchindex.Forget also relies on this format.
 const (
 	buckets     = 16
 	postingSize = 4

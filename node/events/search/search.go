@@ -104,9 +104,13 @@ func (x *Index) Search(ctx context.Context, c ownership.Cliente, q Query) (Page,
 	return page, nil
 }
 
-// unindexed returns the complete blocks that have no rows, or those of an earlier version. The last block of a log may still grow.
+// unindexed returns the complete blocks that have no rows, or those of a lower version. The last block of a log may still grow.
 func unindexed(blocks []account.SearchBlock) []account.SearchBlock {
-	return slices.DeleteFunc(slices.Clone(blocks[min(1, len(blocks)):]), hasAllTerms)
+	isCurrent := func(b account.SearchBlock) bool { return b.Version >= account.SearchVersion }
+	return slices.DeleteFunc(slices.Clone(blocks[min(1, len(blocks)):]), isCurrent)
 }
 
-func hasAllTerms(b account.SearchBlock) bool { return b.Version >= account.SearchVersion }
+// hasAllTerms reports whether a block's postings lead to every match. An erasure negates the version, but leaves the postings usable.
+func hasAllTerms(b account.SearchBlock) bool {
+	return max(b.Version, -b.Version) >= account.SearchVersion
+}

@@ -39,6 +39,7 @@ var indexReads = []struct{ name, args, indexes string }{
 	{"searchindex.sourcesSQL", "5, '{" + oddNumbers + ",3001}', 3", "PRIMARY"},
 	{"searchindex.countSQL", "5, '{" + oddNumbers + ",3001}'", "PRIMARY"},
 	{"searchindex.targetsSQL", "5, '{M1,M3,M5,M7,popular}'", "messages_by_id"},
+	{"searchindex.relatedSQL", "5, '{M1,M3,M5,M7}', 3", "messages_by_id"},
 	{"searchindex.lastSequenceSQL", "5, 512, 1023", "PRIMARY"},
 	{"searchindex.sequenceRangeSQL", "5", "PRIMARY PRIMARY"},
 	{"searchindex.occupiedBlocksSQL", "5, 512", "PRIMARY PRIMARY"},

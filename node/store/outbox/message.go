@@ -51,6 +51,12 @@ func encodeMessage(m *account.Message) ([]byte, error) {
 	return json.Marshal(&s)
 }
 
+// DecodeContent returns the content of a value of the column message.
+func DecodeContent(data []byte) (account.Content, error) {
+	m, err := decodeMessage(data)
+	return m.Content(), err
+}
+
 func decodeMessage(data []byte) (account.Message, error) {
 	var s storedMessage
 	if err := json.Unmarshal(data, &s); err != nil {

@@ -6,4 +6,6 @@
 // of all accounts and doesn't check the fence, because age doesn't depend on the owner.
 //
 // The deletion of an account or a person ends with Eraser.Finish, which removes the copies of deleted rows from a SQLite file.
+//
+// Eraser.PersonData reads what the deletion of a person would remove, so that they can get a copy.
 package purge

@@ -105,7 +105,7 @@ func (a *Account) erasePairOf(ctx context.Context, p address.Person) error {
 	defer a.parts.Container.EvictPerson(p.LID, address.Phone(p.Phone)) // a transaction that fails may still have committed
 	return a.guard.Transact(ctx, func(ctx context.Context) error {
 		c := a.guard.Hold.Cliente()
-		_, err := contacts.ForgetKnown(ctx, a.guard.DB, "DELETE FROM known_numbers WHERE cliente = $1 AND (lid = $2 OR pn = $3)",
+		_, err := contacts.ForgetKnown(ctx, a.guard.DB, "DELETE FROM known_numbers WHERE "+pairOfPerson,
 			int64(c), address.User(p.LID), p.Phone)
 		if err != nil {
 			return err
@@ -154,7 +154,7 @@ func (a *Account) eraseFilesOf(ctx context.Context, p address.Person, onFile fun
 		var parts [][]byte
 		err := a.guard.Transact(ctx, func(ctx context.Context) error {
 			rows, err := a.guard.DB.Query(ctx, `DELETE FROM files WHERE (cliente, id, sender) IN (SELECT cliente, id, sender FROM files
-				WHERE cliente = $1 AND (sender IN ($2, $3) OR chat IN ($2, $3)) ORDER BY cliente, id, sender LIMIT $4) RETURNING message`,
+				WHERE `+filesOfPerson+` ORDER BY cliente, id, sender LIMIT $4) RETURNING message`,
 				int64(a.guard.Hold.Cliente()), p.LID, address.Phone(p.Phone), PersonBatchSize)
 			parts, err = dbutil.ConvertRowFn[[]byte](dbutil.ScanSingleColumn[[]byte]).NewRowIter(rows, err).AsList()
 			return err

@@ -9,6 +9,7 @@ import (
 	"go.mau.fi/util/dbutil"
 
 	"session-manager/node/account"
+	"session-manager/node/ownership"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/redact"
@@ -25,7 +26,8 @@ const (
 const (
 	// eventsOfSQL reads up to $6 events of account $1 after number $2, up to number $3, whose payload has one of the patterns $4 and $5.
 	// Unless $7 is true, it reads only eventsOfEitherForm.
-	eventsOfSQL = `SELECT sequence, payload, message FROM events WHERE cliente = $1 AND sequence > $2 AND sequence <= $3
+	eventsOfSQL = `SELECT sequence, id, event, happened_at, payload, message FROM events
+		WHERE cliente = $1 AND sequence > $2 AND sequence <= $3
 		AND ($7::boolean OR event IN ('outbox.failed', 'outbox.delayed', 'outbox.canceled',
 			'contact.opted_out', 'contact.opted_in', 'chat.needs_person'))
 		AND (payload LIKE $4 OR payload LIKE $5) ORDER BY sequence LIMIT $6`
@@ -45,25 +47,65 @@ const (
 	eventsOfEitherForm
 )
 
+// eventSearch finds the events that mention a person, for an erasure or for a copy of their data.
+type eventSearch struct {
+	eraser      *Eraser
+	cliente     ownership.Cliente
+	person      redact.Redactor
+	scope       eventScope
+	after, last int64 // the sequence numbers that remain to be searched
+}
+
+// searchEvents starts a search from a sequence number, exclusive, to the current end of the log.
+func (e *Eraser) searchEvents(
+	ctx context.Context, c ownership.Cliente, p redact.Redactor, scope eventScope, after int64,
+) (*eventSearch, error) {
+	first, last, err := e.events.SequenceRange(ctx, c)
+	return &eventSearch{eraser: e, cliente: c, person: p, scope: scope, after: max(after, first-1), last: last}, err
+}
+
+func (s *eventSearch) isDone() bool { return s.after >= s.last }
+
+// next returns up to limit events from the next window of the log, which may have none.
+func (s *eventSearch) next(ctx context.Context, limit int) ([]account.Event, error) {
+	start, _, err := s.eraser.events.NextSequence(ctx, s.cliente, s.after) // a restore leaves a gap of many windows
+	if err != nil {
+		return nil, err
+	}
+	upTo := min(cmp.Or(start, s.last)-1+personWindow, s.last)
+
+	digits := s.person.Digits()
+	rows, err := s.eraser.db.Query(ctx, eventsOfSQL, int64(s.cliente), s.after, upTo,
+		"%"+digits[0]+"%", "%"+digits[len(digits)-1]+"%", limit, s.scope == allEvents)
+	found, err := dbutil.NewRowIterWithError(rows, func(row dbutil.Scannable) (e account.Event, err error) {
+		var at int64
+		err = row.Scan(&e.Sequence, &e.ID, &e.Name, &at, &e.Payload, &e.Message)
+		e.At = database.FromMicros(at)
+		return e, err
+	}, err).AsList()
+	if err != nil {
+		return nil, err
+	}
+
+	s.after = upTo
+	if len(found) == limit {
+		s.after = found[limit-1].Sequence
+	}
+	// The patterns also match a longer number that contains the same digits.
+	return slices.DeleteFunc(found, func(e account.Event) bool { return !s.person.AppearsIn(e.Payload) }), nil
+}
+
 // eraseEventsOf deletes the events about a person, with their dead letters, and removes the person from others.
 func (a *Account) eraseEventsOf(ctx context.Context, p redact.Redactor, scope eventScope, onFile func(message []byte)) error {
-	first, last, err := a.eraser.events.SequenceRange(ctx, a.guard.Hold.Cliente())
+	search, err := a.eraser.searchEvents(ctx, a.guard.Hold.Cliente(), p, scope, 0)
 	if err != nil {
 		return a.guard.Fail(ctx, err)
 	}
-	for after := first - 1; after < last; {
-		next, _, err := a.eraser.events.NextSequence(ctx, a.guard.Hold.Cliente(), after) // a restore leaves a gap of many windows
-		if err != nil {
-			return a.guard.Fail(ctx, err)
-		}
 
-		upTo := min(cmp.Or(next, last)-1+personWindow, last)
-		found, err := a.eventsOf(ctx, p, scope, after, upTo)
+	for !search.isDone() {
+		found, err := fence.Read(ctx, a.guard, func(ctx context.Context) ([]account.Event, error) { return search.next(ctx, PersonBatchSize) })
 		if err != nil {
 			return err
-		}
-		if after = upTo; len(found) == PersonBatchSize {
-			after = found[len(found)-1].Sequence
 		}
 		if err := a.redactEvents(ctx, p, found, onFile); err != nil {
 			return err
@@ -72,26 +114,11 @@ func (a *Account) eraseEventsOf(ctx context.Context, p redact.Redactor, scope ev
 	return nil
 }
 
-func (a *Account) eventsOf(ctx context.Context, p redact.Redactor, scope eventScope, after, upTo int64) ([]account.Event, error) {
-	digits := p.Digits()
-	return fence.Read(ctx, a.guard, func(ctx context.Context) ([]account.Event, error) {
-		rows, err := a.guard.DB.Query(ctx, eventsOfSQL, int64(a.guard.Hold.Cliente()), after, upTo,
-			"%"+digits[0]+"%", "%"+digits[len(digits)-1]+"%", PersonBatchSize, scope == allEvents)
-		return dbutil.ConvertRowFn[account.Event](func(row dbutil.Scannable) (e account.Event, err error) {
-			err = row.Scan(&e.Sequence, &e.Payload, &e.Message)
-			return e, err
-		}).NewRowIter(rows, err).AsList()
-	})
-}
-
 // redactEvents deletes those of the found events that are about a person, and removes the person from the others.
 func (a *Account) redactEvents(ctx context.Context, p redact.Redactor, found []account.Event, onFile func(message []byte)) error {
 	var toDelete []int64
 	changed := make(map[int64]account.Event)
 	for _, e := range found {
-		if !p.AppearsIn(e.Payload) { // only a longer number that contains the same digits
-			continue
-		}
 		redacted, about := p.RedactEvent(e.Payload)
 		if about {
 			toDelete = append(toDelete, e.Sequence)
@@ -114,14 +141,15 @@ func (a *Account) redactEvents(ctx context.Context, p redact.Redactor, found []a
 		}
 	}
 	return a.guard.Transact(ctx, func(ctx context.Context) error {
+		if err := searchindex.Forget(ctx, a.guard.DB, a.guard.Hold.Cliente(), toDelete, slices.Collect(maps.Keys(changed))); err != nil {
+			return err
+		}
+
 		c := int64(a.guard.Hold.Cliente())
 		for _, statement := range []string{deleteEventsSQL, deleteDeadLettersSQL} {
 			if _, err := a.guard.DB.Exec(database.Typed(ctx), statement, c, toDelete); err != nil {
 				return err
 			}
-		}
-		if err := searchindex.Forget(ctx, a.guard.DB, a.guard.Hold.Cliente(), slices.AppendSeq(toDelete, maps.Keys(changed))); err != nil {
-			return err
 		}
 		for _, sequence := range slices.Sorted(maps.Keys(changed)) {
 			e := changed[sequence]

@@ -29,6 +29,8 @@ var (
 	pruneDeadLettersSQL string
 	//go:embed statements/deleted_webhook.sql
 	deletedWebhookSQL string
+	//go:embed statements/expire_waits.sql
+	expireWaitsSQL string
 )
 
 // Pruner deletes the expired rows of all accounts.
@@ -56,6 +58,13 @@ func (p *Pruner) PruneTable(ctx context.Context, name string, age time.Duration,
 	}
 
 	n, err := database.RowsAffected(p.db.Exec(ctx, table.PruneSQL(), database.Micros(time.Now().Add(-age)), limit))
+	return n, p.db.WrapError(err)
+}
+
+// ExpireWaits ends at most limit waits for a person that are older than age and whose chats have expired, and returns how many. Their rows
+// then expire like those of any bot pause.
+func (p *Pruner) ExpireWaits(ctx context.Context, age time.Duration, limit int) (int64, error) {
+	n, err := database.RowsAffected(p.db.Exec(ctx, expireWaitsSQL, database.Micros(time.Now().Add(-age)), limit))
 	return n, p.db.WrapError(err)
 }
 

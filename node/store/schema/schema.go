@@ -31,7 +31,13 @@ type Table struct {
 
 	Secret []string // the columns that are encrypted in an encrypted store
 	Plain  []string // the binary columns that are not encrypted, because they hold hashes, public keys or message content
+
+	Withheld []string // the text columns that a copy of a person's data omits, because they grant access or refer to a key
+	PageKey  string   // the columns by which that copy is paged, if Key has a withheld column
 }
+
+// IsOwner reports whether a column names the account or the device of a row.
+func (t Table) IsOwner(column string) bool { return column == t.Account || column == t.Device }
 
 // Fate says what becomes of some of a table's data.
 type Fate struct {
@@ -54,7 +60,7 @@ var (
 	DeletedAtEveryLink = Fate{By: "device.DeleteChatState"}
 )
 
-// Expiry says how the retention deletes a table's old rows. Either Column and Age are set, or Job, or nothing.
+// Expiry says how the retention deletes a table's old rows. Column and Age are set together.
 type Expiry struct {
 	Column        string        // a time in microseconds by a node's clock, which needs an index
 	Age           time.Duration // how long a row is kept after that time

@@ -174,6 +174,7 @@ var exemptWrites = map[string]int{
 	"purge.Pruner.PruneHeartbeats": 1,
 	"purge.Pruner.startSweep":      3,
 	"purge.setSecretExpirySQL":     1,
+	"purge.expireWaitsSQL":         1,
 	"purge.pruneDeadLettersSQL":    1,
 	"purge.pruneEventsSQL":         1,
 	"purge.pruneFilesSQL":          1,

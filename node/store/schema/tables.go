@@ -92,7 +92,7 @@ var Tables = []Table{
 	{Name: "history_imports", Key: "cliente", Account: "cliente", Bounded: true, Person: None, Number: DeletedAtEveryLink, Content: None},
 	{Name: "bot_pauses", Key: "cliente, chat", Account: "cliente",
 		Person: inChat, Number: DeletedWithNumber, Content: None,
-		Expiry: Expiry{Column: "ends_at", Age: account.BotPauseRetention, Where: "needs_person_since = 0"}},
+		Expiry: Expiry{Column: "ends_at", Age: account.BotPauseRetention, Where: "needs_person_since = 0", Job: "needs_person"}},
 	{Name: "message_counts", Key: "cliente, slot", Account: "cliente", Bounded: true, ErasedBy: cascade,
 		Person: None, Number: None, Content: None},
 
@@ -115,7 +115,8 @@ var Tables = []Table{
 		Rows:   "cliente = $1 AND webhook IN (SELECT id FROM webhooks WHERE cliente IN (0, $1))",
 		Person: withEvents, Number: None, Content: None, Expiry: Expiry{Job: "dead_letters"}},
 	{Name: "chatwoot_contacts", Key: "webhook, source_id", Account: "cliente", Bounded: true,
-		Person: Fate{Where: "chat IN ($2, $3) OR lid = $2 AND lid <> ''"}, Number: conversations, Content: None},
+		Person: Fate{Where: "chat IN ($2, $3) OR lid = $2 AND lid <> ''"}, Number: conversations, Content: None,
+		Withheld: []string{"source_id"}, PageKey: "webhook, contact_id, chat, lid"},
 	// Without its record, an agent's message would be taken for one whose first callback was lost.
 	{Name: "chatwoot_messages", Key: "webhook, key", Account: "cliente",
 		Person: inChat, Number: conversations, Content: None,
@@ -124,10 +125,10 @@ var Tables = []Table{
 	// The outbox and the rules for sending.
 	{Name: "outbox_queues", Key: "cliente", Account: "cliente", Bounded: true, ErasedBy: cascade,
 		Person: None, Number: None, Content: None},
-	{Name: "outbox_items", Account: "cliente", ErasedBy: "outbox.EraseStatements",
+	{Name: "outbox_items", Key: "cliente, id", Account: "cliente", ErasedBy: "outbox.EraseStatements",
 		Person: Fate{By: "outbox.Queue.EraseChats"}, Number: Fate{Kept: "the items fail when they are due, so that callers learn of it"},
 		Content: Fate{Kept: "a message is here until it is sent, and a failed one until its item expires with the events"},
-		Expiry:  Expiry{Job: "outbox_items"}, Plain: []string{"body_hash", "message"}},
+		Expiry:  Expiry{Job: "outbox_items"}, Plain: []string{"body_hash", "message"}, Withheld: []string{"key", "api_key"}},
 	{Name: "paused_batches", Account: "cliente", ErasedBy: cascade,
 		Person: Fate{Kept: "a batch must stay paused, even if its tag names the person"}, Number: None, Content: None},
 	{Name: "outbox_files", Account: "cliente", ErasedBy: "outbox.EraseStatements",

@@ -38,8 +38,7 @@ const (
 	// fromMessagesAt selects the rows of account $1 with the sequence numbers $2.
 	fromMessagesAt = ` FROM (SELECT DISTINCT unnest($2::bigint[])) AS wanted (key),
 		LATERAL (SELECT * FROM messages WHERE cliente = $1::bigint AND sequence >= key ORDER BY sequence LIMIT 1) AS m WHERE sequence = key`
-	countSQL       = "SELECT COUNT(*)" + fromMessagesAt
-	deleteBlockSQL = "DELETE FROM search_terms WHERE cliente = $1 AND last_sequence BETWEEN $2 AND $3"
+	countSQL = "SELECT COUNT(*)" + fromMessagesAt
 )
 
 // Index is the search index of all accounts. It is safe for concurrent use.
@@ -120,20 +119,4 @@ func (x *Index) PutBlock(ctx context.Context, c ownership.Cliente, b account.Sea
 		_, err := x.db.Exec(ctx, putBlockSQL, int64(c), b.Number, last, b.Oldest, b.Newest, buckets, postings, b.Version)
 		return err
 	}))
-}
-
-// Forget deletes the rows of the blocks that contain these sequence numbers, because they have hashes of the events' words. The blocks are
-// indexed again later. Forget returns errors untranslated.
-func Forget(ctx context.Context, db *database.Client, c ownership.Cliente, sequences []int64) error {
-	starts := make([]int64, len(sequences))
-	for i, sequence := range sequences {
-		starts[i] = sequence - sequence%account.SearchBlockSize
-	}
-	slices.Sort(starts)
-	for _, first := range slices.Compact(starts) {
-		if _, err := db.Exec(ctx, deleteBlockSQL, int64(c), first, first+account.SearchBlockSize-1); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -38,7 +38,7 @@ func (x *Index) Candidates(ctx context.Context, c ownership.Cliente, sequences [
 	}
 	sources, err := x.readRows(ctx, sourcesSQL, int64(c), sequences, int64(chatindex.Edit))
 	if err != nil {
-		return nil, err
+		return nil, x.db.WrapError(err)
 	}
 	list := make([]account.SearchCandidate, 0, len(sources))
 	add := func(event int64, m row) {
@@ -64,7 +64,7 @@ func (x *Index) Candidates(ctx context.Context, c ownership.Cliente, sequences [
 			add(edit, m)
 		}
 	}
-	return list, err
+	return list, x.db.WrapError(err)
 }
 
 func (x *Index) readRows(ctx context.Context, query string, args ...any) ([]row, error) {
@@ -73,5 +73,5 @@ func (x *Index) readRows(ctx context.Context, query string, args ...any) ([]row,
 		err = from.Scan(&r.sequence, &r.position, &r.chat, &r.messageID, &r.kind)
 		return r, err
 	}, err).AsList()
-	return list, x.db.WrapError(err)
+	return list, err
 }

@@ -35,7 +35,7 @@ func (e erasures) EraseRemains(ctx context.Context, c ownership.Cliente) (bool, 
 
 // Finish waits until the latest deletion for an account is finished.
 func (e erasures) Finish(ctx context.Context, c ownership.Cliente) error {
-	e.search.Notify(c) // deleting a person drops parts of the search index
+	e.search.Notify(c) // the blocks of an erased person are indexed again
 	return e.eraser.Finish(ctx, c)
 }
 
