@@ -3669,6 +3669,46 @@ paths:
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /contacts/{number}/data:
+    get:
+      operationId: getPersonData
+      tags: [contacts]
+      summary: Get a copy of a person's data
+      description: |-
+        Returns what deleting the person's data would remove, without secrets, the contents of files and other people's messages. The
+        account can be stopped or unlinked. A page can be short or empty, so continue until `next_cursor` is `null`.
+
+        Required scope: `control`. The key also needs `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: number
+          in: path
+          description: A phone number with its country code, or a JID.
+          required: true
+          schema: {$ref: "#/components/schemas/PersonAddress"}
+          example: "5491100000001"
+        - {$ref: "#/components/parameters/PageLimit"}
+        - name: cursor
+          in: query
+          description: The `next_cursor` of the previous page.
+          schema: {type: string}
+      responses:
+        "200":
+          description: |-
+            A page of records. `X-Session-Error` contains `NUMBER_NOT_RESOLVED` if a chat in which the number is hidden may have been
+            missed. In that case, look the number up with `GET /contacts/{number}`, and start again.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/PersonRecordList"}
+              example:
+                records: [{source: known_numbers, data: {lid: "585720288172606", pn: "5491100000001"}}]
+                next_cursor: null
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     delete:
       operationId: forgetPerson
       tags: [contacts]
@@ -8578,6 +8618,21 @@ components:
         phone: {type: [string, "null"], description: "The person's number, in digits, or `null` if it is unknown."}
         lid: {type: [string, "null"], description: "The person's LID, or `null` if it is unknown."}
         jid: {type: string, description: "The address to pass as `to` in `POST /send`."}
+    PersonRecord:
+      type: object
+      required: [source, data]
+      properties:
+        source: {type: string, description: "The table that has the record, such as `events`."}
+        data:
+          type: object
+          additionalProperties: true
+          description: An event's `id`, `event`, `timestamp` and `payload`, or the columns of a row, which can change between releases.
+    PersonRecordList:
+      type: object
+      required: [records, next_cursor]
+      properties:
+        records: {type: array, items: {$ref: "#/components/schemas/PersonRecord"}}
+        next_cursor: {type: [string, "null"], description: "The `cursor` for the next page, or `null` on the last page."}
     PersonAddress:
       type: string
       description: A phone number with its country code, or a person's JID. Numbers can contain spaces, hyphens, periods and parentheses.

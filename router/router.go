@@ -109,6 +109,7 @@ type Stores struct {
 	Settings api.SettingsStore
 	Contacts contacts.ContactStore
 	LIDs     contacts.LIDStore
+	People   contacts.DataStore
 	Keys     admin.KeyStore
 	Audit    admin.AuditStore
 	Erasures api.Erasures

@@ -78,7 +78,7 @@ func (r *Router) newHandlers() {
 
 func (r *Router) contactStores() contacts.Stores {
 	s := r.cfg.Stores()
-	return contacts.Stores{Contacts: s.Contacts, LIDs: s.LIDs}
+	return contacts.Stores{Contacts: s.Contacts, LIDs: s.LIDs, Data: s.People, Hidden: s.Addresses}
 }
 
 func (r *Router) linkStores() (link.Store, keys.Revocations) {

@@ -16,7 +16,7 @@ var scopeDescriptions = map[keys.Scopes]string{
 	keys.Send: "Send and change messages, queue and cancel [outbox](outbox.md) items, add opt-outs, vote, change groups, " +
 		"chat settings and labels, save contacts, follow channels, block people and reject calls. Forwarding also needs `read`.",
 	keys.Control: "Link, start, stop and delete accounts, manage their settings and [profile](profile.md), " +
-		"clear or delete chats, create channels, post statuses, remove opt-outs, and delete a person's data.",
+		"clear or delete chats, create channels, post statuses, remove opt-outs, and delete a person's data. Copying it also needs `read`.",
 	keys.Webhooks: "Manage webhooks.",
 	keys.Operator: "Manage keys and the cluster, and read the audit log and metrics. Only for keys that cover all accounts.",
 	keys.Metrics:  "Read Prometheus metrics.",

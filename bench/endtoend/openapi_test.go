@@ -164,6 +164,7 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	must(200, "GET", "/messages/"+f.receiveCart(c, f.ana, "", server.CartItem{Name: "Tea", Quantity: 1})+"/order", c, nil, nil)
 	f.requestChatStateRoutes(n, c)
 	f.requestProfileRoutes(n, c)
+	must(200, "GET", "/contacts/"+f.ana+"/data", c, nil, nil)
 	must(204, "DELETE", "/contacts/"+f.ana+"/data", c, nil, nil)
 
 	var hook struct{ ID string }

@@ -31,6 +31,8 @@ func (h *handler) contactRoutes() []call.Action {
 		{Name: "block", Route: "DELETE /contacts/{number}/block", Scope: keys.Send, Number: 47, Flags: call.Slow | call.Idempotent | call.Audited,
 			Owner: h.Unblock},
 		{Name: "person", Route: "GET /blocklist", Scope: keys.Read, Number: 48, Flags: call.Slow, Owner: h.Blocked},
+		{Name: "people", Route: "GET /contacts/{number}/data", Scope: keys.Control, Query: "limit cursor",
+			Flags: call.Slow | call.Expensive | call.Audited, Local: h.PersonData},
 		{Name: "forget", Route: "DELETE /contacts/{number}/data", Scope: keys.Control, Number: 49,
 			Flags: call.Slow | call.Idempotent | call.Audited | call.MustExist | call.Sweeping, Owner: h.ForgetPerson, Local: h.api.ForwardIfExists},
 	}

@@ -14,10 +14,12 @@ import (
 	"session-manager/router/internal/rest"
 )
 
-// Stores are the parts of the store that this package uses. Both fields are nil while the node is starting.
+// Stores are the parts of the store that this package uses. All fields are nil while the node is starting.
 type Stores struct {
 	Contacts ContactStore
 	LIDs     LIDStore
+	Data     DataStore
+	Hidden   HiddenChats
 }
 
 type handler struct {

@@ -20,6 +20,7 @@ const actions = Object.entries({
   "POST /presence": t("Changed the online status"),
   "PUT /chats/*/presence": t("Subscribed to a contact's presence"),
   "DELETE /chats/*/presence": t("Unsubscribed from a contact's presence"),
+  "GET /contacts/*/data": t("Downloaded a person's data"),
   "DELETE /contacts/*/data": t("Deleted a person's data"),
   "DELETE /opt-outs/*": t("Removed an opt-out"),
   "PUT /opt-outs/*": t("Added an opt-out"),

@@ -33,6 +33,7 @@ export default {
   "Deleted the account": "Eliminó la cuenta",
   "Details": "Detalles",
   "Dismissed a missing node": "Descartó un nodo ausente",
+  "Downloaded a person's data": "Descargó los datos de una persona",
   "Drained a node": "Vació un nodo",
   "Filter by account ID": "Filtrar por ID de cuenta",
   "Filter by exact key name": "Filtrar por nombre exacto de clave",
