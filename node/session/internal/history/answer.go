@@ -84,19 +84,19 @@ func (im *Importer) storeAnswer(ctx context.Context, client *whatsmeow.Client, a
 	// Times in history are whole seconds, and the order of storing breaks ties. So a message from the anchor's second would follow it.
 	latest := time.UnixMicro(a.Anchor - 1)
 	imported := im.receiver.NewImport(client)
-	for _, m := range a.messages.oldestFirst() {
-		at := m.event.Info.Timestamp
+	for m := range a.messages.oldestFirst() {
+		at := m.Info.Timestamp
 		if at.After(latest) {
 			at = latest
 		}
-		isShown, err := imported.Add(ctx, m.event, at)
+		isShown, err := imported.Add(ctx, m, at)
 		if err != nil {
 			return err
 		}
 		if isShown {
 			a.event.Count++
 			// Without a new anchor, the next request would return the same messages.
-			a.event.More = a.event.More || a.phoneHasMore && canAnchor(m.event.Info.ID, m.event.Info.IsFromMe)
+			a.event.More = a.event.More || a.phoneHasMore && canAnchor(m.Info.ID, m.Info.IsFromMe)
 		}
 	}
 	if err := imported.Flush(ctx); err != nil {

@@ -19,6 +19,9 @@ const (
 	maxName    = 1 << 10
 	maxToken   = 1 << 10
 	maxMessage = 1 << 20
+	// maxParts limits the protobuf messages inside a message. Each may take 2 bytes in a chunk, and 1 KB once it is decoded. A poll with
+	// a receipt, a vote and a reaction from each member of the largest group has about 6,000.
+	maxParts = 10_000
 	// maxSecrets limits the imported secrets of one chat. They are the latest ones, because phones list the latest
 	// messages first.
 	maxSecrets = 1000

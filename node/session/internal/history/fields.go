@@ -8,6 +8,7 @@ import (
 	"math"
 
 	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
 // errMalformed means that the input is not a protobuf message.
@@ -139,6 +140,26 @@ func (f *fields) text(head field, maxSize int64) (string, error) {
 // nested returns the fields of the nested message that was read last.
 func (f *fields) nested(head field) *fields {
 	return &fields{stream: f.stream, end: f.offset + max(head.size, 0), next: f.offset}
+}
+
+// countParts counts an encoded message and the messages inside it, at any depth. It stops once the count exceeds maxCount, and at
+// malformed input, as decoding does.
+func countParts(encoded []byte, schema protoreflect.MessageDescriptor, maxCount int) int {
+	count := 1
+	for count <= maxCount {
+		number, kind, size := protowire.ConsumeField(encoded)
+		if size < 0 {
+			break
+		}
+
+		if known := schema.Fields().ByNumber(number); known != nil && known.Message() != nil && kind == protowire.BytesType {
+			_, _, tagSize := protowire.ConsumeTag(encoded)
+			part, _ := protowire.ConsumeBytes(encoded[tagSize:])
+			count += countParts(part, known.Message(), maxCount-count)
+		}
+		encoded = encoded[size:]
+	}
+	return count
 }
 
 // noEOF turns io.EOF, in the middle of a message, into io.ErrUnexpectedEOF.

@@ -3,8 +3,12 @@ package history
 import (
 	"cmp"
 	"container/heap"
+	"iter"
 	"slices"
 
+	"go.mau.fi/whatsmeow/proto/waE2E"
+	"go.mau.fi/whatsmeow/proto/waWeb"
+	"go.mau.fi/whatsmeow/types"
 	"go.mau.fi/whatsmeow/types/events"
 	"google.golang.org/protobuf/proto"
 )
@@ -20,15 +24,28 @@ var (
 	fullLimit   = limit{50_000, 64 << 20} // phones put about 5,000 messages into a chunk
 )
 
-// oldMessage is an entry of a messageHeap.
+// oldMessage is an entry of a messageHeap. It stays encoded, because decoding can make a message 70 times as large.
 type oldMessage struct {
-	event       *events.Message
-	order, size int
+	info    *types.MessageInfo
+	encoded []byte // a WebMessageInfo
+	order   int
+}
+
+// decode returns the message as whatsmeow's ParseWebMessage did.
+func (m oldMessage) decode() *events.Message {
+	source := new(waWeb.WebMessageInfo)
+	_ = proto.Unmarshal(m.encoded, source) // it has been decoded before
+
+	event := &events.Message{Info: *m.info, RawMessage: source.GetMessage(), SourceWebMsg: source}
+	if change := event.UnwrapRaw().Message.GetProtocolMessage(); change.GetType() == waE2E.ProtocolMessage_MESSAGE_EDIT {
+		event.Message = change.GetEditedMessage()
+	}
+	return event
 }
 
 // compare orders messages oldest first. Phones list the latest first, which orders those of the same second.
 func (m oldMessage) compare(other oldMessage) int {
-	return cmp.Or(m.event.Info.Timestamp.Compare(other.event.Info.Timestamp), cmp.Compare(other.order, m.order))
+	return cmp.Or(m.info.Timestamp.Compare(other.info.Timestamp), cmp.Compare(other.order, m.order))
 }
 
 // messageHeap keeps the latest messages, with the oldest of them on top.
@@ -46,18 +63,34 @@ func (h *messageHeap) add(m *events.Message) {
 		return
 	}
 
-	one := oldMessage{m, h.added, proto.Size(m.SourceWebMsg)}
-	h.bytes += one.size
-	heap.Push(h, one)
+	encoded, err := proto.Marshal(m.SourceWebMsg)
+	if err != nil {
+		return
+	}
+	info := m.Info // a pointer into m would keep all of it in memory
+	h.bytes += len(encoded)
+	heap.Push(h, oldMessage{&info, encoded, h.added})
+
 	for len(h.all) > h.limit.messages || h.bytes > h.limit.bytes {
 		dropped := heap.Pop(h).(oldMessage)
-		h.bytes -= dropped.size
-		h.cutoffs.add(&dropped.event.Info)
+		h.bytes -= len(dropped.encoded)
+		h.cutoffs.add(dropped.info)
 	}
 }
 
-// oldestFirst sorts the messages in place and returns them.
-func (h *messageHeap) oldestFirst() []oldMessage {
+// oldestFirst decodes the messages one at a time. The caller must not collect them, and its changes to them aren't kept.
+func (h *messageHeap) oldestFirst() iter.Seq[*events.Message] {
+	return func(yield func(*events.Message) bool) {
+		for _, m := range h.sorted() {
+			if !yield(m.decode()) {
+				return
+			}
+		}
+	}
+}
+
+// sorted sorts the entries in place, oldest first, and returns them.
+func (h *messageHeap) sorted() []oldMessage {
 	slices.SortFunc(h.all, oldMessage.compare)
 	return h.all
 }
@@ -72,6 +105,6 @@ func (h *messageHeap) Push(m any) { h.all = append(h.all, m.(oldMessage)) }
 
 func (h *messageHeap) Pop() any {
 	last := h.all[len(h.all)-1]
-	h.all = h.all[:len(h.all)-1]
+	h.all = slices.Delete(h.all, len(h.all)-1, len(h.all)) // also clears the entry
 	return last
 }

@@ -1,6 +1,8 @@
 package history
 
 import (
+	"bytes"
+
 	"go.mau.fi/whatsmeow/proto/waWeb"
 	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/types"
@@ -18,19 +20,21 @@ func (v Visitor) message(f *fields, id string, secrets *int) error {
 			return nil
 		}
 		if v.Message == nil || head.size > maxMessage {
-			if *secrets >= maxSecrets {
-				return nil
-			}
 			return v.secret(f.nested(head), chat, secrets)
 		}
 		content, err := f.bytes(head, maxMessage)
 		if err != nil {
 			return err
 		}
+
 		var m waWeb.WebMessageInfo
+		if countParts(content, m.ProtoReflect().Descriptor(), maxParts) > maxParts {
+			return v.secret(readFields(bytes.NewReader(content)), chat, secrets)
+		}
 		if proto.Unmarshal(content, &m) != nil {
 			return nil
 		}
+
 		key := m.GetKey()
 		if secret := m.GetMessageSecret(); secret != nil && *secrets < maxSecrets {
 			err = v.emitSecret(chat, messageSecret{key.GetFromMe(), key.GetID(), key.GetParticipant(), m.GetParticipant(), secret}, secrets)
@@ -51,6 +55,10 @@ type messageSecret struct {
 
 // secret reads only the secret of a message, not its content.
 func (v Visitor) secret(f *fields, chat types.JID, secrets *int) error {
+	if *secrets >= maxSecrets {
+		return nil
+	}
+
 	var m messageSecret
 	if err := f.each(func(head field) (err error) {
 		switch head.number { // field numbers of WebMessageInfo
@@ -100,7 +108,7 @@ func (v Visitor) emitSecret(chat types.JID, m messageSecret, secrets *int) error
 			return nil
 		}
 	}
-	if m.id == "" {
+	if m.id == "" || max(len(m.id), len(m.author)) > maxJID || len(m.secret) > maxToken {
 		return nil
 	}
 	*secrets++

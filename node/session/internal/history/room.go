@@ -35,11 +35,11 @@ func (im *Importer) trimToRoom(ctx context.Context, old *messageHeap) (trimmed b
 		return false, err
 	}
 
-	for i, m := range slices.Backward(old.oldestFirst()) {
-		room -= int64(2*m.size + eventOverhead)
+	for i, m := range slices.Backward(old.sorted()) {
+		room -= int64(2*len(m.encoded) + eventOverhead)
 		if room < 0 {
 			for _, dropped := range old.all[:i+1] {
-				old.cutoffs.add(&dropped.event.Info)
+				old.cutoffs.add(dropped.info)
 			}
 			old.all = old.all[i+1:]
 			im.conn.Log.Warn("the storage limit leaves no room for some old messages", "skipped", i+1)

@@ -132,14 +132,16 @@ func (im *Importer) storeOld(
 	// times are shifted by less than the previous one's, and by less than the millisecond that callers see.
 	rank, _ := rankOf(chunk)
 	shift := time.Duration(math.MaxUint8-rank) * time.Microsecond
+	for _, m := range old.all {
+		m.info.Timestamp = m.info.Timestamp.Add(shift)
+	}
 
 	imported := im.receiver.NewImport(client)
 	imported.IsFull = im.isFull()
 	imported.UnlinkedAt = im.unlinkedAt()
 
-	for _, m := range old.oldestFirst() {
-		m.event.Info.Timestamp = m.event.Info.Timestamp.Add(shift)
-		isShown, err := imported.Add(ctx, m.event, m.event.Info.Timestamp)
+	for m := range old.oldestFirst() {
+		isShown, err := imported.Add(ctx, m, m.Info.Timestamp)
 		if err != nil {
 			return err
 		}

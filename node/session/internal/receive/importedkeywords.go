@@ -2,6 +2,8 @@ package receive
 
 import (
 	"context"
+	"fmt"
+	"strings"
 	"time"
 
 	"go.mau.fi/whatsmeow"
@@ -13,39 +15,66 @@ import (
 	"session-manager/node/session/internal/optout"
 )
 
+// These limits bound the memory of an ImportedKeywords.
+const (
+	maxKeywordChats = 25_000 // phones put about 5,000 messages into a chunk
+	maxKeywordField = 128    // length of a keyword's text, message ID or sender
+)
+
 // ImportedKeywords finds the opt-outs in one chunk of history that were written since the account was unlinked. They count even if their
 // messages exceed the limits of the import. They get no reply, and history never removes anyone from the list.
 type ImportedKeywords struct {
 	receiver *Receiver
 	since    time.Time
-	latest   map[types.JID]*events.Message // the last keyword of each chat
+	latest   map[types.JID]importedKeyword // the last keyword of each chat
+	skipped  int                           // keywords beyond maxKeywordChats
+}
+
+// importedKeyword is a keyword whose sender's other addresses may come later in the chunk.
+type importedKeyword struct {
+	*optout.Keyword
+	sender types.JID
 }
 
 // ImportedKeywords returns an empty collection. unlinkedAt is zero if the account was never unlinked, and no keyword counts then.
 func (rc *Receiver) ImportedKeywords(unlinkedAt time.Time) *ImportedKeywords {
-	return &ImportedKeywords{receiver: rc, since: unlinkedAt.Truncate(time.Second), latest: make(map[types.JID]*events.Message)}
+	return &ImportedKeywords{receiver: rc, since: unlinkedAt.Truncate(time.Second), latest: make(map[types.JID]importedKeyword)}
 }
 
 // Add takes the chunk's next message. Phones list the latest messages of a chat first.
 func (ik *ImportedKeywords) Add(m *events.Message) {
-	if ik.since.IsZero() || m.Info.Timestamp.Before(ik.since) || ik.find(m, payload.People{}) == nil {
+	if ik.since.IsZero() || m.Info.Timestamp.Before(ik.since) {
 		return
 	}
-	if other := ik.latest[m.Info.Chat]; other == nil || m.Info.Timestamp.After(other.Info.Timestamp) {
-		ik.latest[m.Info.Chat] = m
-	}
-}
 
-func (ik *ImportedKeywords) find(m *events.Message, people payload.People) *optout.Keyword {
-	p := payload.NewMessage(&m.Info, people, true)
-	return ik.receiver.findKeyword(m.Info.Timestamp, p.Describe(m.Message, nil), &p)
+	p := payload.NewMessage(&m.Info, payload.People{}, true)
+	k := ik.receiver.findKeyword(m.Info.Timestamp, p.Describe(m.Message, nil), &p)
+	if k == nil || max(len(k.MessageID), len(m.Info.Sender.String())) > maxKeywordField {
+		return
+	}
+	k.Text = fmt.Sprintf("%.*s", maxKeywordField, strings.TrimSpace(k.Text)) // a keyword matches with any amount of padding
+
+	switch other, ok := ik.latest[m.Info.Chat]; {
+	case !ok && len(ik.latest) == maxKeywordChats:
+		ik.skipped++
+	case !ok || k.At.After(other.At):
+		ik.latest[m.Info.Chat] = importedKeyword{k, m.Info.Sender}
+	}
 }
 
 // Apply lists the people whose last keyword is an opt-out. Call it after storing the chunk's addresses, and before storing its messages.
 func (ik *ImportedKeywords) Apply(ctx context.Context, client *whatsmeow.Client) error {
-	for _, m := range ik.latest {
-		if k := ik.find(m, addr.People(ctx, client)); k != nil && k.OptOut {
-			if err := ik.receiver.applyImportedOptOut(ctx, k); err != nil {
+	if ik.skipped > 0 {
+		ik.receiver.conn.Log.Warn("a history chunk has keywords in too many chats", "skipped", ik.skipped)
+	}
+
+	for chat, k := range ik.latest {
+		if k.OptOut {
+			info := types.MessageInfo{MessageSource: types.MessageSource{Chat: chat, Sender: k.sender}}
+			p := payload.NewMessage(&info, addr.People(ctx, client), true)
+			k.Person = p.Person
+			k.JIDs = p.In("").WithForms()
+			if err := ik.receiver.applyImportedOptOut(ctx, k.Keyword); err != nil {
 				return err
 			}
 		}
