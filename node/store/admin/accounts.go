@@ -95,11 +95,11 @@ const inFlightTimeout = 30 * time.Second
 // and how many webhooks are disabled.
 func (a *Accounts) Queues(ctx context.Context, c ownership.Cliente) (q account.Queues, err error) {
 	err = a.db.QueryRow(ctx, queuesSQL, int64(c), database.Micros(time.Now().Add(-inFlightTimeout)), webhooks.MaxCount).
-		Scan(&q.Events, &q.Sends, &q.DeadLetters)
+		Scan(&q.Sends, &q.DeadLetters)
 	if err != nil {
 		return q, a.db.WrapError(err)
 	}
-	q.DisabledWebhooks, err = a.webhooks.CountDisabled(ctx, c)
+	q.Events, q.DisabledWebhooks, err = a.webhooks.CountForAccount(ctx, c)
 	return q, err
 }
 

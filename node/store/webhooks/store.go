@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	_ "embed"
 	"errors"
-	"slices"
 	"time"
 
 	"go.mau.fi/util/dbutil"
@@ -13,7 +12,6 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
-	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/purge"
 	"session-manager/node/store/seal"
@@ -220,33 +218,6 @@ func (s *Store) ReportWebhook(ctx context.Context, id string, since time.Time, r
 	return s.db.WrapError(err)
 }
 
-// CountWebhooks sets Waiting and Undelivered of each webhook. Waiting is exact while the webhook's cursors are at most
-// MaxCount events behind. Beyond that, it is extrapolated from the share of the next events that the webhook subscribes
-// to.
-func (s *Store) CountWebhooks(ctx context.Context, webhooks []account.Webhook) error {
-	for i := range webhooks {
-		w := &webhooks[i]
-		var logs, behind, sampled, matching int
-		err := s.db.QueryRow(ctx, measureWebhookSQL, w.ID, w.Cliente, MaxCount, eventlog.RestoreGap).Scan(&logs, &behind, &w.Waiting)
-		if err == nil && behind > 0 {
-			perLog := MaxCount
-			if behind > MaxCount {
-				perLog = max(MaxCount/logs, 1)
-			}
-			names := slices.DeleteFunc(slices.Clone(account.EventNames), func(name string) bool { return !w.Reads(name) })
-			err = s.db.QueryRow(ctx, countWebhookSQL, w.ID, w.Cliente, names, perLog).Scan(&sampled, &matching)
-		}
-		if err != nil {
-			return s.db.WrapError(err)
-		}
-		if behind > MaxCount && sampled > 0 {
-			matching = int(float64(matching) / float64(sampled) * float64(behind))
-		}
-		w.Waiting += matching
-	}
-	return s.countFailures(ctx, webhooks)
-}
-
 // DeleteWebhook deletes a webhook with its cursors, or returns account.ErrNoWebhook if there is none. Its dead letters
 // are left to purge.Pruner.PruneDeadLetters, because there may be very many.
 func (s *Store) DeleteWebhook(ctx context.Context, id string) error {
@@ -266,14 +237,3 @@ func (s *Store) DeleteWebhook(ctx context.Context, id string) error {
 
 // MaxCount caps the counts of waiting events and dead letters. Beyond it, the exact number doesn't matter.
 const MaxCount = 10_000
-
-// CountDisabled returns how many of the webhooks that apply to an account are disabled.
-func (s *Store) CountDisabled(ctx context.Context, c ownership.Cliente) (n int, err error) {
-	all, err := s.queryWebhooks(ctx, webhookColumns+"WHERE cliente IN (0, $1) AND NOT active", int64(c))
-	for _, w := range all {
-		if !w.Enabled {
-			n++
-		}
-	}
-	return n, s.db.WrapError(err)
-}
