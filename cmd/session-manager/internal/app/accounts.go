@@ -110,8 +110,8 @@ func (a accountLister) Get(ctx context.Context, c ownership.Cliente) (api.Accoun
 	return info, queues, true, err
 }
 
-// describe returns the current state of an account. The stored snapshot is valid only while the process that saved it
-// owns the account.
+// describe returns the current state of an account. The stored snapshot is valid only while the session that saved it
+// runs.
 func (a accountLister) describe(e *account.Record) api.Account {
 	c := ownership.Cliente(e.Cliente)
 	info := api.Account{Cliente: c, Label: e.Label, Snapshot: e.Last}
@@ -119,16 +119,20 @@ func (a accountLister) describe(e *account.Record) api.Account {
 	if owned {
 		info.Owner, info.Epoch = owner.Process.Node, a.token(owner.Revision).String()
 	}
-	if !owned || owner.Process.Incarnation != e.Incarnation {
+	if !owned || owner.Process.Incarnation != e.Incarnation || e.Last.Ending {
 		info.Snapshot = withoutSession(&e.Last)
 		switch {
 		case e.Phone != "":
 			info.LastError, info.OfflineSince = account.ErrorInfo{}, e.Last.LastOnline()
-			info.State = account.Reconnecting // no live owner has confirmed a connection
+			info.State = account.Reconnecting               // no live owner has confirmed a connection
+			if e.Last.State == account.DisconnectedBanned { // a temporary ban lasts until a login succeeds
+				info.State = e.Last.State
+				info.LastError = e.Last.LastError
+			}
 			if a.storeIsOld && !owned {
 				info.LastError = account.ErrorInfo{Code: codes.StoreOldCopy.Name, Message: ownership.ErrOldStore.Error()}
 			}
-		case owned: // the session just started and hasn't saved a snapshot yet
+		case owned && info.Unlinked.Code == "": // the session just started and hasn't saved a snapshot yet
 			info.State = account.Initializing
 		}
 	}
@@ -149,9 +153,22 @@ func withoutSession(last *account.Snapshot) account.Snapshot {
 		State: account.NotInitialized, Name: last.Name, LID: last.LID, Unlinked: last.Unlinked, LastPhone: last.LastPhone, Fetches: last.Fetches,
 		Activity: last.Activity,
 	}
-	// Any request for an unlinked account starts a pairing. The end of that pairing must not hide why the account was unlinked.
-	if last.Unlinked.Code == "" && (last.State == account.QRRequired || last.Pairing.Method != "") {
+
+	// Any request for an unlinked account starts a pairing. The end of that pairing must not hide that the account was unlinked.
+	switch why := last.Unlinked.Code; {
+	case why == codes.LoggedOut.Name, why == codes.LogoutNotConfirmed.Name:
+		snapshot.State = account.DisconnectedLogout
+	case why != "":
+		snapshot.State = account.AuthFailure
+	case last.State == account.QRRequired, last.Pairing.Method != "":
 		snapshot.LastError = account.Interrupted
 	}
 	return snapshot
+}
+
+// hasLostLink reports whether an account was linked and no longer is, although no caller has logged it out.
+func hasLostLink(a *api.Account) bool {
+	wasLinked := a.LastPhone != "" || a.Unlinked.Code == codes.LoggedOut.Name
+	onRequest := a.Unlinked == account.LoggedOut || a.Unlinked.Code == codes.LogoutNotConfirmed.Name
+	return a.Phone == "" && wasLinked && !onRequest
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"session-manager/node/account"
 	"session-manager/router/api"
 )
 
@@ -91,9 +90,10 @@ func (o *offlineCounter) update(ctx context.Context) {
 				}
 			}
 			switch {
+			case a.Stopped:
 			case a.Restriction.Code != 0:
 				banned++
-			case a.Unlinked.Code == account.LoggedOut.Code && a.Unlinked != account.LoggedOut && !a.Stopped:
+			case hasLostLink(&a):
 				unlinked++
 			}
 		}

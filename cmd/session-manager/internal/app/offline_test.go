@@ -66,6 +66,7 @@ func TestAccountsToPairAreCounted(t *testing.T) {
 		{Snapshot: account.Snapshot{Stopped: true, Unlinked: removed}},
 		{Snapshot: account.Snapshot{State: account.DisconnectedLogout, Unlinked: account.LoggedOut}},
 		{Snapshot: account.Snapshot{State: account.DisconnectedBanned, Restriction: account.Restriction{Code: 406}}},
+		{Snapshot: account.Snapshot{Stopped: true, Restriction: account.Restriction{Code: 406}}},
 		{Snapshot: account.Snapshot{State: account.Ready}},
 	}
 	newOfflineCounter(registry, all.list, func() bool { return true }).update(t.Context())

@@ -166,7 +166,7 @@ func addToOverview(o *account.Overview, a *api.Account, limitedUntil time.Time) 
 			p.Reason, p.Since = a.Restriction.Reason, a.Restriction.Since
 		}
 		o.Restricted.Add(p)
-	case a.Phone == "" && a.Unlinked.Code != "" && a.Unlinked != account.LoggedOut:
+	case hasLostLink(a):
 		p.Reason = a.Unlinked.Message
 		o.Unlinked.Add(p)
 	case a.State == account.Error, a.Phone != "" && !a.OfflineSince.IsZero() && o.AsOf.Sub(a.OfflineSince) >= offlineAfter:
