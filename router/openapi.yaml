@@ -6547,7 +6547,7 @@ components:
       description: The account's backlog. Counts are capped at 10,000.
       required: [events, sends]
       properties:
-        events: {type: integer, description: Events that haven't been delivered to a webhook yet., minimum: 0}
+        events: {type: integer, description: Undelivered events. Each counts once for every enabled or paused webhook., minimum: 0}
         sends: {type: integer, description: Messages that WhatsApp hasn't acknowledged yet., minimum: 0}
     AccountRestriction:
       type: object
@@ -10091,7 +10091,8 @@ components:
     SessionStatusEvent:
       description: >-
         The account's state changed. A disconnection is reported only after 10 seconds, so a quick reconnection or failover produces no
-        event.
+        event. If all nodes were shut down, `RECONNECTING` comes together with the `READY` that ends the outage. The start of an outage
+        isn't known if the account's node was killed, so it counts from when another node takes over.
       allOf:
         - {$ref: "#/components/schemas/EventEnvelope"}
         - type: object
@@ -11172,6 +11173,10 @@ components:
         previous: {type: [string, "null"], description: "The state in the previous `session.status` event, or `null` for the first one."}
         reason: {type: [string, "null"], description: "The code of the account's `last_error`, such as `BANNED`."}
         message: {type: [string, "null"], description: The same error in words.}
+        offline_since:
+          type: string
+          format: date-time
+          description: When a linked account went offline. `READY` has it after an outage of 10 seconds or more.
     SessionQrPayload:
       description: A QR code for linking.
       type: object

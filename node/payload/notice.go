@@ -50,12 +50,19 @@ func Online(e *events.Presence, people People) []byte {
 
 // Status returns the payload of session.status. previous is the state in the previous event, "" if there was none.
 func Status(now account.Snapshot, previous account.State) []byte {
+	var since string
+	if !now.OfflineSince.IsZero() {
+		since = Time(now.OfflineSince)
+	}
+
 	return encode(&struct {
 		State    account.State `json:"state"`
 		Previous *string       `json:"previous"`
 		Reason   *string       `json:"reason"`  // a code, as in last_error
 		Message  *string       `json:"message"` // the human-readable reason
-	}{now.State, textOrNil(string(previous)), textOrNil(now.LastError.Code), textOrNil(account.Sanitize(now.LastError.Message))})
+
+		OfflineSince string `json:"offline_since,omitempty"`
+	}{now.State, textOrNil(string(previous)), textOrNil(now.LastError.Code), textOrNil(account.Sanitize(now.LastError.Message)), since})
 }
 
 // QR returns the payload of session.qr.

@@ -216,6 +216,7 @@ func (s *Session) runRecovering(event lifecycle.Event) (err error, panicked bool
 func (s *Session) shutdown(err error) {
 	start := time.Now()
 	s.conn.Close(err)
+	s.saveLastSnapshot()
 	s.conn.Hold.End(err) // no write can start after this
 	s.state.stopPublishing()
 	s.history.Close()
@@ -229,6 +230,13 @@ func (s *Session) shutdown(err error) {
 	s.engine.metrics.StateChanged(last.State, "")
 	s.state.countOutdated(last, account.Snapshot{})
 	s.err = err
+}
+
+// saveLastSnapshot tells the next owner since when the account is offline. It gives up quickly, because that owner is waiting.
+func (s *Session) saveLastSnapshot() {
+	ctx, cancel := context.WithTimeout(s.conn.Hold.Context(), s.engine.cfg.Timing.Stop/4)
+	defer cancel()
+	s.WaitSaved(ctx)
 }
 
 // WaitSaved waits until the current snapshot is stored, so that any node can serve it, or until ctx ends.

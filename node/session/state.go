@@ -119,6 +119,9 @@ func (t *stateTracker) stepMachine(now time.Time, event lifecycle.Event) (before
 	if after != before && !after.Pending {
 		t.store.SaveSnapshot(after)
 	}
+	if lifecycle.EndsOutage(now, before, after) {
+		t.publisher.outage = before.OfflineSince
+	}
 	t.publishLocked(now, after)
 	return before, after, effects
 }

@@ -17,6 +17,7 @@ const publishRetry = time.Second
 // statusPublisher tracks the session.status events of a session. stateTracker.mu guards it.
 type statusPublisher struct {
 	last    account.State // state in the last event; empty if there was none
+	outage  time.Time     // start of an outage whose end no event has reported yet; zero if there is none
 	loaded  bool          // last has been read from the store
 	running bool          // publishStates is running
 	closed  bool          // no more events are published
@@ -40,6 +41,7 @@ func (t *stateTracker) publishLocked(at time.Time, snapshot account.Snapshot) {
 	if !t.publisher.loaded || t.publisher.running || t.publisher.closed {
 		return
 	}
+	snapshot = lifecycle.WithOutage(snapshot, t.publisher.last, t.publisher.outage)
 	if due, delay := lifecycle.StatusEventDue(at, snapshot, t.publisher.last); due || delay > 0 {
 		t.publisher.running = true
 		t.publishing.Go(t.publishStates)
@@ -53,6 +55,7 @@ func (t *stateTracker) publishStates() {
 	for {
 		t.mu.Lock()
 		at, snapshot, changed, last := time.Now(), t.machine.Snapshot(), t.changed, t.publisher.last
+		snapshot = lifecycle.WithOutage(snapshot, last, t.publisher.outage)
 		due, delay := lifecycle.StatusEventDue(at, snapshot, last)
 		if t.publisher.closed || t.conn.Context().Err() != nil || !due && delay == 0 {
 			t.publisher.running = false
@@ -89,6 +92,9 @@ func (t *stateTracker) publishState(at time.Time, snapshot account.Snapshot, pre
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.publisher.last = snapshot.State
+	if snapshot.State == account.Ready && snapshot.OfflineSince.Equal(t.publisher.outage) {
+		t.publisher.outage = time.Time{}
+	}
 	return true
 }
 

@@ -7,10 +7,10 @@ import (
 	"session-manager/node/account"
 )
 
-// trackOffline records since when a paired account has been offline.
+// trackOffline records since when a paired account has been offline. The end of the session counts, for the next owner to report.
 func (m *Machine) trackOffline(now time.Time) {
 	switch {
-	case m.snapshot.State == account.Ready:
+	case m.snapshot.State == account.Ready && m.phase != Over:
 		m.lastOnline, m.snapshot.OfflineSince = time.Time{}, time.Time{}
 	case !m.paired:
 		m.snapshot.OfflineSince = time.Time{}

@@ -45,3 +45,20 @@ func TestStatusEventDue(t *testing.T) {
 		}
 	}
 }
+
+func TestLinkedAccountThatCannotConnectReportsItAfterAnyState(t *testing.T) {
+	s := account.Snapshot{State: account.DisconnectedRecoverable, Phone: "+549", Since: start}
+	for _, last := range []account.State{account.NotInitialized, account.DisconnectedBanned, account.Error, account.QRRequired} {
+		if due, _ := StatusEventDue(start.Add(OfflineThreshold), s, last); !due {
+			t.Errorf("the last event stays %s", last)
+		}
+	}
+}
+
+func TestOnlyALongOutageWithAKnownStartIsReported(t *testing.T) {
+	for since, want := range map[time.Time]bool{{}: false, start.Add(-9 * time.Second): false, start.Add(-40 * time.Second): true} {
+		if got := EndsOutage(start, account.Snapshot{OfflineSince: since}, account.Snapshot{State: account.Ready}); got != want {
+			t.Errorf("offline since %v: got %v", since, got)
+		}
+	}
+}
