@@ -3694,7 +3694,7 @@ paths:
       responses:
         "204":
           description: |-
-            The data is deleted. The `X-Session-Error` header contains `ERASURE_PENDING` if copies in a SQLite file are still being erased.
+            The data is deleted. The `X-Session-Error` header contains `ERASURE_PENDING` if copies in the database are still being erased.
             That continues in the background, so don't repeat the request.
 
             `X-Session-Error` contains `NUMBER_NOT_RESOLVED` if a chat in which the number is hidden may have been missed.

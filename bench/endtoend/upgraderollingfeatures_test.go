@@ -22,6 +22,7 @@ var rollingFeatures = []func(*rollingFixture) (check func(*cluster.Node)){
 	(*rollingFixture).pollsWithAddedOptionsAreRead, // harmless
 	(*rollingFixture).disappearingMessagesOpen,     // harmless
 	(*rollingFixture).missedCallsAreListed,         // harmless
+	(*rollingFixture).erasedPeopleCanWriteAgain,    // harmless
 }
 
 func (f *rollingFixture) versionsAreShown() func(*cluster.Node) {

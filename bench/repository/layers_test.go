@@ -36,7 +36,7 @@ var layers = [][]string{
 	{"node/store/schema", "node/store/seal"},
 	{"node/store/fence"},
 	{"node/store/contacts", "node/store/settings"},
-	{"node/store/chatindex", "node/store/botpauses"},
+	{"node/store/chatindex", "node/store/botpauses", "node/store/erased"},
 	{"node/store/searchindex"},
 	{"node/store/eventlog", "node/store/newchats", "node/store/optouts", "node/store/outbox", "node/store/stories"},
 	{"node/store/device", "node/store/usage", "node/store/bridges"},

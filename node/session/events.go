@@ -64,6 +64,7 @@ func (s *Session) handleEvent(client *whatsmeow.Client, event any) (ok bool) {
 	s.notePhone(event)
 	switch e := event.(type) {
 	case *events.Message:
+		defer func() { s.conn.Unhandled.CompareAndSwap(false, !ok) }()
 		if addr.IsPublic(e.Info.Chat) {
 			s.announcePost(e)
 			return true
@@ -84,6 +85,7 @@ func (s *Session) handleEvent(client *whatsmeow.Client, event any) (ok bool) {
 	case *events.OfflineSyncCompleted:
 		s.conn.CatchingUp.Store(false)
 		s.calls.HandleCaughtUp(connCtx, client)
+		s.contacts.HandleCaughtUp(connCtx)
 	case *events.Connected:
 		s.presence.Announce(connCtx, client)
 		s.presence.Subscribe(connCtx, client)

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
@@ -131,4 +132,8 @@ func (acct *fakeAccount) Placeholder(_ context.Context, id string, people ...str
 	in := acct.incoming[id]
 	ok := (in.Provisional || in.Event == account.EventUndecryptable) && slices.Contains(people, in.Sender)
 	return account.Event{Name: in.Event, At: in.Timestamp, Payload: in.JSON}, ok, nil
+}
+
+func (acct *fakeAccount) PutPairs(ctx context.Context, pairs []wastore.LIDMapping) error {
+	return acct.container.LIDMap.PutManyLIDMappings(ctx, pairs)
 }

@@ -14,6 +14,8 @@ import (
 
 func (acct *fakeAccount) ErasePerson(context.Context, address.Chat, func([]byte)) error { return nil }
 
+func (acct *fakeAccount) CaughtUp(context.Context, time.Time) error { return nil }
+
 // slowPurgeAccount is an account whose ErasePerson blocks until proceed is closed.
 type slowPurgeAccount struct {
 	*fakeAccount

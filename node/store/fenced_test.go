@@ -163,6 +163,9 @@ func accountWrites(a *store.Account, device *wastore.Device) map[string]func(ctx
 		"PutProgress": func(ctx context.Context) error {
 			return a.History.PutProgress(ctx, account.HistoryImport{State: account.HistoryDone})
 		},
+		"PutPairs": func(ctx context.Context) error {
+			return a.History.PutPairs(ctx, []wastore.LIDMapping{{LID: storetest.LID(901), PN: storetest.Phone(901)}})
+		},
 		"PutImported": func(ctx context.Context) error {
 			return a.Inbox.PutImported(ctx, []account.Incoming{{MessageID: "OLD", Payload: []byte("p")}})
 		},

@@ -186,7 +186,8 @@ func TestForgettingAnUnknownPersonChangesNothing(t *testing.T) {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
-		storetest.Exec(t, s, "DELETE FROM erasures") // has only the time of the request
+		storetest.Exec(t, s, "DELETE FROM erasures")                    // has only the time of the request
+		storetest.Exec(t, s, "DELETE FROM settings WHERE cliente = 51") // with the marks
 		if after := storetest.DumpTables(t, s); after != before {
 			t.Errorf("rows have changed")
 		}

@@ -28,7 +28,7 @@ const EraseWait = 10 * time.Second
 // These are reported in a header, because callers expect 204 once the account or the person is deleted.
 const (
 	erasurePending       = "ERASURE_PENDING: the account is deleted, but some of its data is still being erased"
-	personErasurePending = "ERASURE_PENDING: the person's data is deleted, but copies in the database file are still being erased"
+	personErasurePending = "ERASURE_PENDING: the person's data is deleted, but copies in the database are still being erased"
 	keysNotRevoked       = "KEYS_NOT_REVOKED: API keys still name this ID; revoke them before you give it to someone else"
 )
 

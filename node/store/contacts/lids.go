@@ -13,6 +13,7 @@ import (
 	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/types"
 
+	"session-manager/node/address"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 )
@@ -28,6 +29,8 @@ type LIDStore struct {
 	device string                         // JID
 	lids   database.Cache[string, string] // by phone number
 	pns    database.Cache[string, string] // by LID
+
+	withheld database.Cache[string, wastore.LIDMapping] // by both JIDs; see Withhold
 }
 
 var _ wastore.LIDStore = (*LIDStore)(nil)
@@ -73,6 +76,9 @@ func (s *LIDStore) GetPNForLID(ctx context.Context, lid types.JID) (types.JID, e
 		err := s.guard.DB.QueryRow(database.Typed(ctx), "SELECT m.pn FROM whatsmeow_lid_map m WHERE m.lid = $3::text AND "+isKnown,
 			int64(s.guard.Hold.Cliente()), s.device, lid.User).Scan(&pn)
 		if errors.Is(err, sql.ErrNoRows) {
+			if pair, ok := s.withheld.Get(address.LID(lid.User)); ok {
+				return types.JID{User: pair.PN.User, Device: lid.Device, Server: types.DefaultUserServer}, nil
+			}
 			return types.JID{}, nil
 		}
 		if err != nil {
@@ -226,6 +232,7 @@ func (s *LIDStore) replaceCached(lids, pns []string) {
 
 	for i := range lids {
 		s.cache(lids[i], pns[i])
+		s.withheld.Delete(address.LID(lids[i]), address.Phone(pns[i]))
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/store/database"
+	"session-manager/node/store/erased"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/settings"
 )
@@ -25,6 +26,7 @@ import (
 // Each write names the device whose data it stores, and fails with account.ErrNotReady if that device is no longer linked.
 type Collections struct {
 	guard *fence.Guard
+	marks *erased.Marks
 	exist atomic.Bool // read with the device
 }
 
@@ -111,7 +113,17 @@ const CollectionBatchSize = 1000
 
 // UpdateCollection stores a new version of a followed collection, with its MACs and values, in one transaction. A large address book would
 // exceed the time limit and block other writers, so a large update takes several. The collection then isn't Synced until the last one.
-func (cs *Collections) UpdateCollection(ctx context.Context, device types.JID, name string, u account.CollectionUpdate) error {
+func (cs *Collections) UpdateCollection(ctx context.Context, device types.JID, name string, u account.CollectionUpdate) (err error) {
+	if u.Replace { // other updates have only new changes
+		defer cs.marks.BeginWrite()()
+		u.Values, err = erased.WithoutAbsent(ctx, cs.marks, u.Values, func(v account.CollectionValue) []string {
+			return []string{v.Chat, v.Sender}
+		})
+		if err != nil {
+			return err
+		}
+	}
+
 	indexMACs := slices.Collect(maps.Keys(u.MACs))
 	for {
 		batch := account.CollectionUpdate{Version: u.Version, Replace: u.Replace, MACs: make(map[string][]byte)}

@@ -12,6 +12,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/store/database"
+	"session-manager/node/store/erased"
 	"session-manager/node/store/fence"
 )
 
@@ -45,7 +46,8 @@ func (s *contactStore) PutBusinessName(ctx context.Context, user types.JID, name
 
 // putName stores a name. It comes with every message and hardly ever changes, so it is written only if it differs from the stored one.
 func (s *contactStore) putName(ctx context.Context, key nameKey, name string) (changed bool, before string, err error) {
-	if s.names.Contains(key, name) {
+	defer s.marks.BeginWrite()()
+	if s.names.Contains(key, name) || s.stores.lids.IsWithheld(key.user.ToNonAD().String()) {
 		return false, "", s.guard.Check()
 	}
 
@@ -88,6 +90,12 @@ func (s *contactStore) PutContactName(ctx context.Context, user types.JID, first
 }
 
 func (s *contactStore) PutAllContactNames(ctx context.Context, contacts []wastore.ContactEntry) error {
+	defer s.marks.BeginWrite()()
+	contacts, err := erased.WithoutAbsent(ctx, s.marks, contacts, func(c wastore.ContactEntry) []string { return plainJIDs(c.JID) })
+	if err != nil {
+		return err
+	}
+
 	return database.PutSkippingRejected(contacts, func(batch []wastore.ContactEntry) error {
 		return s.guard.Transact(ctx, func(ctx context.Context) error { return s.inner.PutAllContactNames(ctx, batch) })
 	})
@@ -100,15 +108,24 @@ func (s *contactStore) PutManyRedactedPhones(ctx context.Context, entries []wast
 }
 
 func (s *contactStore) PutMutedUntil(ctx context.Context, chat types.JID, until time.Time) error {
-	return database.IgnoreRejected(s.guard.Transact(ctx, func(ctx context.Context) error { return s.inner.PutMutedUntil(ctx, chat, until) }))
+	return s.putChatSetting(ctx, chat, func(ctx context.Context) error { return s.inner.PutMutedUntil(ctx, chat, until) })
 }
 
 func (s *contactStore) PutPinned(ctx context.Context, chat types.JID, pinned bool) error {
-	return database.IgnoreRejected(s.guard.Transact(ctx, func(ctx context.Context) error { return s.inner.PutPinned(ctx, chat, pinned) }))
+	return s.putChatSetting(ctx, chat, func(ctx context.Context) error { return s.inner.PutPinned(ctx, chat, pinned) })
 }
 
 func (s *contactStore) PutArchived(ctx context.Context, chat types.JID, archived bool) error {
-	return database.IgnoreRejected(s.guard.Transact(ctx, func(ctx context.Context) error { return s.inner.PutArchived(ctx, chat, archived) }))
+	return s.putChatSetting(ctx, chat, func(ctx context.Context) error { return s.inner.PutArchived(ctx, chat, archived) })
+}
+
+// putChatSetting runs put in a transaction, unless the chat was erased.
+func (s *contactStore) putChatSetting(ctx context.Context, chat types.JID, put func(context.Context) error) error {
+	defer s.marks.BeginWrite()()
+	if absent, err := s.marks.Absent(ctx, chat.String()); err != nil || len(absent) > 0 {
+		return err
+	}
+	return database.IgnoreRejected(s.guard.Transact(ctx, put))
 }
 
 func (s *contactStore) GetChatSettings(ctx context.Context, chat types.JID) (types.LocalChatSettings, error) {

@@ -16,6 +16,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/store/chatindex"
 	"session-manager/node/store/database"
+	"session-manager/node/store/erased"
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/schema"
@@ -35,6 +36,7 @@ type Parts struct {
 	Chats     *chatindex.Writer
 	Timers    *Timers
 	Settings  *settings.Cache
+	Marks     *erased.Marks
 }
 
 // Container loads and saves the one device of an account. It implements whatsmeow's DeviceContainer.
@@ -65,6 +67,7 @@ func NewContainer(guard *fence.Guard, store *Store, parts Parts) *Container {
 	c.inbox.guard, c.inbox.container = guard, c
 	c.history.container = c
 	c.collections.guard = guard
+	c.collections.marks = parts.Marks
 	return c
 }
 

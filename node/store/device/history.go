@@ -17,6 +17,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
+	"session-manager/node/store/erased"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/seal"
 )
@@ -35,13 +36,21 @@ type History struct {
 	pending   atomic.Bool // see HasChunks
 }
 
-// PutNames stores push names by JID. It skips names that the database rejects.
+// PutNames stores push names by JID. It skips those of erased people, and names that the database rejects.
 func (h *History) PutNames(ctx context.Context, names map[types.JID]string) error {
 	s, err := h.container.currentStores()
 	if err != nil {
 		return err
 	}
-	for batch := range slices.Chunk(slices.SortedFunc(maps.Keys(names), compareJIDs), contacts.WriteBatchSize) {
+
+	defer s.marks.BeginWrite()()
+	people := slices.SortedFunc(maps.Keys(names), compareJIDs)
+	people, err = erased.WithoutAbsent(ctx, s.marks, people, func(jid types.JID) []string { return plainJIDs(jid) })
+	if err != nil {
+		return err
+	}
+
+	for batch := range slices.Chunk(people, contacts.WriteBatchSize) {
 		err := database.PutSkippingRejected(batch, func(batch []types.JID) error { return s.contacts.putNames(ctx, batch, names) })
 		if err != nil {
 			return err
@@ -71,6 +80,9 @@ func chunkKey(p account.HistoryChunk) []byte {
 	key := append([]byte(chunkPrefix), p.Priority)
 	return append(key, sum[:sha256.Size-len(key)]...)
 }
+
+// IsChunkKey reports whether a key of whatsmeow_event_buffer is that of an announcement.
+func IsChunkKey(key []byte) bool { return bytes.HasPrefix(key, []byte(chunkPrefix)) }
 
 // chunkKeyRange returns the bounds, exclusive, of the keys of all announcements.
 func chunkKeyRange() (first, last []byte) {

@@ -6,6 +6,7 @@ import (
 	_ "embed"
 	"errors"
 	"slices"
+	"sync"
 
 	"go.mau.fi/whatsmeow/types"
 
@@ -32,20 +33,36 @@ var (
 
 // Inbox stores the events that an account receives, together with their message secrets and the pending decryption.
 type Inbox struct {
+	// OnErased is called when PutIncoming has skipped a message, with the JID of the erased person.
+	OnErased func(ctx context.Context, jid, messageID string) error
+
 	guard     *fence.Guard
 	container *Container
 	secrets   pendingSecrets
 }
 
 // PutIncoming stores an incoming event. Storing it again has no effect. It returns ErrValueRejected if the database
-// rejects the event.
+// rejects the event. Erasures apply to an event that precedes them, such as a redelivered message.
 func (ib *Inbox) PutIncoming(ctx context.Context, in account.Incoming) error {
+	marks := ib.container.parts.Marks
+	endWrite := sync.OnceFunc(marks.BeginWrite())
+	defer endWrite()
+	erasedJID, err := marks.Redact(ctx, &in)
+	if err != nil {
+		return err
+	}
+
 	secret := ib.secrets.take(in.MessageID)
+	if erasedJID != "" {
+		endWrite() // OnErased waits for writes
+		return ib.OnErased(ctx, erasedJID, in.MessageID)
+	}
+
 	if secret != nil && isAnsweredLate(in) {
 		secret.ttl = PollSecretTTL
 	}
 	alone := secret == nil
-	err := ib.withPending(ctx, func(ctx context.Context, d *decryption) error {
+	err = ib.withPending(ctx, func(ctx context.Context, d *decryption) error {
 		if alone = alone && d == nil; alone {
 			return ib.put(ctx, seal.Write{}, in, nil, nil)
 		}
@@ -80,7 +97,13 @@ func (ib *Inbox) put(ctx context.Context, w seal.Write, in account.Incoming, d *
 }
 
 // PutImported stores events from the phone's history in one commit. It skips duplicates, and the events that the database rejects.
+// Erasures apply to the events that precede them.
 func (ib *Inbox) PutImported(ctx context.Context, list []account.Incoming) (err error) {
+	defer ib.container.parts.Marks.BeginWrite()()
+	if list, err = ib.applyErasures(ctx, list); err != nil {
+		return err
+	}
+
 	events := make([]eventlog.NewEvent, len(list))
 	for i, in := range list {
 		if events[i], err = ib.newEvent(ctx, seal.Write{}, in, nil, nil); err != nil {

@@ -46,6 +46,7 @@ func (c *Container) Device(ctx context.Context) (*wastore.Device, error) {
 		return nil, err
 	}
 	c.parts.Log.Restore(extras.lastEvent, extras.hasLegacy)
+	c.parts.Marks.Advance(database.FromMicros(extras.erasedAt))
 	c.setStatus(extras.status)
 
 	var stored account.Snapshot
@@ -131,6 +132,9 @@ func (c *Container) loadWithoutRow(ctx context.Context) (*wastore.Device, error)
 		return nil, fmt.Errorf("account %s: device %q has no row: %w", c.guard.Hold.Cliente(), jid.String, account.ErrCorrupt)
 	case r.err() != nil:
 		return nil, r.err()
+	}
+	if err := c.parts.Marks.Load(ctx); err != nil {
+		return nil, err
 	}
 	return c.newDevice(), nil
 }

@@ -37,6 +37,7 @@ type deviceExtras struct {
 	openSends   []byte
 	quarantine  quarantine
 	desired     account.Desired
+	erasedAt    int64
 	settings    sql.NullString
 	timers      []byte
 	hasChunks   bool
@@ -57,7 +58,7 @@ func scanDevice(row dbutil.Scannable) (c ownership.Cliente, device *wastore.Devi
 		&adv, &d.Account.Details, &d.Account.AccountSignature, &d.Account.AccountSignatureKey, &d.Account.DeviceSignature,
 		&d.Platform, &d.BusinessName, &d.PushName, &facebook, &d.LIDMigrationTimestamp, &d.CompanionMetaNonce, &extras.keys.Sealed,
 		&extras.prekeys, &extras.lastEvent, &extras.hasLegacy, &extras.status, &extras.openSends,
-		&extras.quarantine.left, &extras.quarantine.cause, &extras.desired, &extras.settings, &extras.timers, &extras.hasChunks,
+		&extras.quarantine.left, &extras.quarantine.cause, &extras.desired, &extras.erasedAt, &extras.settings, &extras.timers, &extras.hasChunks,
 		&extras.sharedUntil, &extras.questions, &extras.follows, &extras.snapshot)
 	if err != nil {
 		return c, nil, extras, err

@@ -12,6 +12,7 @@ import (
 
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
+	"session-manager/node/store/erased"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/seal"
 )
@@ -39,8 +40,16 @@ func (s *secretStore) GetMessageSecret(
 	return secret, realSender, err
 }
 
-// PutMessageSecrets stores the secrets of messages. It never replaces existing ones.
+// PutMessageSecrets stores the secrets of imported messages, except those of erased people. It never replaces existing ones.
 func (s *secretStore) PutMessageSecrets(ctx context.Context, inserts []wastore.MessageSecretInsert) error {
+	defer s.marks.BeginWrite()()
+	inserts, err := erased.WithoutAbsent(ctx, s.marks, inserts, func(m wastore.MessageSecretInsert) []string {
+		return plainJIDs(m.Chat, m.Sender)
+	})
+	if err != nil {
+		return err
+	}
+
 	for batch := range slices.Chunk(inserts, contacts.WriteBatchSize) {
 		err := database.PutSkippingRejected(batch, func(batch []wastore.MessageSecretInsert) error {
 			chats, senders, ids := make([]string, len(batch)), make([]string, len(batch)), make([]string, len(batch))

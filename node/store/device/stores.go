@@ -11,6 +11,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/store/contacts"
+	"session-manager/node/store/erased"
 	"session-manager/node/store/fence"
 )
 
@@ -19,6 +20,7 @@ type scope struct {
 	guard     *fence.Guard
 	inner     *sqlstore.SQLStore // whatsmeow's own store, which doesn't check the fence
 	stores    *stores
+	marks     *erased.Marks
 	container *Container
 }
 
@@ -48,7 +50,7 @@ type stores struct {
 
 func newStores(c *Container, jid types.JID) *stores {
 	s := &stores{jid: jid}
-	s.scope = scope{guard: c.guard, inner: sqlstore.NewSQLStore(c.inner, jid), stores: s, container: c}
+	s.scope = scope{guard: c.guard, inner: sqlstore.NewSQLStore(c.inner, jid), stores: s, container: c, marks: c.parts.Marks}
 	s.identities = identityStore{scope: &s.scope}
 	s.sessions = sessionStore{scope: &s.scope, ratchets: newRatchets(c.guard, c.store.LoanTimeout)}
 	s.preKeys = preKeyStore{scope: &s.scope}

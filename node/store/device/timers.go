@@ -7,7 +7,9 @@ import (
 	"sync"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/store/database"
+	"session-manager/node/store/erased"
 	"session-manager/node/store/fence"
 )
 
@@ -20,13 +22,16 @@ var putTimerSQL string
 // Timers stores and caches the disappearing-message timers of one account's chats.
 type Timers struct {
 	guard *fence.Guard
+	marks *erased.Marks
 
 	mu     sync.Mutex                   // guards timers
 	timers map[string]account.ChatTimer // by chat
 }
 
 // NewTimers returns the timers of guard's account. The cache is empty until the device is loaded.
-func NewTimers(guard *fence.Guard) *Timers { return &Timers{guard: guard} }
+func NewTimers(guard *fence.Guard, marks *erased.Marks) *Timers {
+	return &Timers{guard: guard, marks: marks}
+}
 
 // evict removes the timer of a chat from the cache, after its row was deleted.
 func (ts *Timers) evict(chat string) {
@@ -62,7 +67,7 @@ func (ts *Timers) Timer(chat ...string) (latest account.ChatTimer) {
 // PutTimer stores the timer of a chat, unless a later one is stored. It fails with ErrValueRejected or
 // ErrStoreUnavailable.
 func (ts *Timers) PutTimer(ctx context.Context, chat string, t account.ChatTimer) error {
-	if _, err := ts.guard.ExecChecked(ctx, putTimerSQL, chat, int64(t.Seconds), database.Micros(t.SetAt)); err != nil {
+	if err := ts.putRow(ctx, chat, t); err != nil {
 		return err
 	}
 	ts.mu.Lock()
@@ -84,6 +89,19 @@ func (ts *Timers) PutTimer(ctx context.Context, chat string, t account.ChatTimer
 		delete(ts.timers, oldest)
 	}
 	return nil
+}
+
+// putRow stores a timer, unless that would bring back the number of an erased person. Such a timer is only cached.
+func (ts *Timers) putRow(ctx context.Context, chat string, t account.ChatTimer) error {
+	defer ts.marks.BeginWrite()()
+	if address.IsPhone(chat) {
+		if absent, err := ts.marks.Absent(ctx, chat); err != nil || absent[chat].After(t.SetAt) {
+			return err
+		}
+	}
+
+	_, err := ts.guard.ExecChecked(ctx, putTimerSQL, chat, int64(t.Seconds), database.Micros(t.SetAt))
+	return err
 }
 
 // restore fills the cache from the JSON that was read with the device.

@@ -45,9 +45,20 @@ func scanEvent(row dbutil.Scannable, first ...any) (e account.Event, err error) 
 	return e, err
 }
 
-// Put stores an event other than a message. Storing it again with the same time and payload (JSON) has no effect.
+// Put stores an event other than a message. Storing it again with the same time and payload (JSON) has no effect. Erasures apply to an
+// event that precedes them, except to a change of the opt-out list, which they keep.
 func (l *Log) Put(ctx context.Context, name string, at time.Time, payload []byte) error {
 	sum := sha256.Sum256(append([]byte(at.UTC().Format(time.RFC3339Nano)), payload...))
+
+	defer l.marks.BeginWrite()()
+	if name != account.EventOptedOut && name != account.EventOptedIn {
+		in := account.Incoming{Timestamp: at, JSON: payload}
+		if erasedJID, err := l.marks.Redact(ctx, &in); err != nil || erasedJID != "" {
+			return err
+		}
+		payload = in.JSON
+	}
+
 	return l.AppendOnce(ctx, account.Event{Name: name, At: at, Payload: payload}, func(ctx context.Context, e account.Event) (int64, error) {
 		return l.Insert(ctx, e, name+":"+hex.EncodeToString(sum[:16]))
 	})

@@ -12,6 +12,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
+	"session-manager/node/store/erased"
 	"session-manager/node/store/fence"
 )
 
@@ -29,16 +30,27 @@ var (
 type Files struct {
 	guard *fence.Guard
 	store *Store
+	marks *erased.Marks
 }
 
 // NewFiles returns the files of guard's account.
-func NewFiles(guard *fence.Guard, store *Store) *Files { return &Files{guard: guard, store: store} }
+func NewFiles(guard *fence.Guard, store *Store, marks *erased.Marks) *Files {
+	return &Files{guard: guard, store: store, marks: marks}
+}
 
-// PutFile stores or updates the location and keys of a message's file. It fails with ErrValueRejected or
+// PutFile stores or updates the location and keys of a message's file, unless the message was erased. It fails with ErrValueRejected or
 // ErrStoreUnavailable.
 func (fs *Files) PutFile(ctx context.Context, f account.FileRecord) error {
-	_, err := fs.guard.ExecChecked(ctx, putFileSQL, database.SafeKey(f.MessageID), contacts.PlainJID(f.Sender),
-		contacts.PlainJID(f.Chat), f.Mine, database.Micros(f.At), f.Message, f.KeepFirst)
+	sender := contacts.PlainJID(f.Sender)
+	chat := contacts.PlainJID(f.Chat)
+
+	defer fs.marks.BeginWrite()()
+	if found, err := fs.marks.After(ctx, f.At, sender, chat); err != nil || len(found) > 0 {
+		return err
+	}
+
+	_, err := fs.guard.ExecChecked(ctx, putFileSQL, database.SafeKey(f.MessageID), sender, chat,
+		f.Mine, database.Micros(f.At), f.Message, f.KeepFirst)
 	return err
 }
 

@@ -12,6 +12,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
+	"session-manager/node/store/erased"
 	"session-manager/node/store/fence"
 )
 
@@ -29,6 +30,7 @@ import (
 type Log struct {
 	guard    *fence.Guard
 	store    *Store
+	marks    *erased.Marks
 	id       int64         // unique among the Logs of store
 	listener Listener      // may be nil
 	sem      chan struct{} // the lock (capacity 1); held while an event is stored or legacy messages are moved
@@ -41,8 +43,8 @@ type Log struct {
 }
 
 // NewLog returns the log of guard's account. listener receives its events and may be nil.
-func NewLog(guard *fence.Guard, store *Store, listener Listener) *Log {
-	return &Log{guard: guard, store: store, id: store.logs.Add(1), listener: listener, sem: make(chan struct{}, 1)}
+func NewLog(guard *fence.Guard, store *Store, marks *erased.Marks, listener Listener) *Log {
+	return &Log{guard: guard, store: store, marks: marks, id: store.logs.Add(1), listener: listener, sem: make(chan struct{}, 1)}
 }
 
 // Listener is notified of an account's new events. Its methods must not block. Calls are serialized, except for events

@@ -3,8 +3,6 @@ package newchats
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/base64"
 	"slices"
 	"time"
 
@@ -137,8 +135,7 @@ func (n *Counter) hash(digits string) string {
 	if digits == "" {
 		return ""
 	}
-	sum := sha256.Sum256([]byte(n.guard.Hold.Cliente().String() + "/" + digits))
-	return base64.RawURLEncoding.EncodeToString(sum[:12])
+	return contacts.Hash(n.guard.Hold.Cliente(), digits)
 }
 
 func (n *Counter) hashAll(addresses []string) []string {

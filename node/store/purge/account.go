@@ -1,7 +1,11 @@
 package purge
 
 import (
+	"sync/atomic"
+	"time"
+
 	"session-manager/node/store/device"
+	"session-manager/node/store/erased"
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/optouts"
@@ -14,6 +18,8 @@ type Account struct {
 	guard  *fence.Guard
 	eraser *Eraser
 	parts  Parts
+
+	caughtUp atomic.Pointer[time.Time] // see CaughtUp; nil until its first call
 }
 
 // Parts are the other parts of the ownership that a deletion involves.
@@ -24,6 +30,8 @@ type Parts struct {
 	Settings  *settings.Cache
 	Outbox    *outbox.Queue
 	OptOuts   *optouts.List
+	Marks     *erased.Marks
+	Devices   *device.Store
 }
 
 // NewAccount returns the Account for guard's ownership.

@@ -67,6 +67,10 @@ func newPass() *pass { return &pass{done: make(chan struct{})} }
 
 // Finish waits until Run has finished the latest deletion for account c, or until a pass fails. The work continues if ctx ends first.
 func (e *Eraser) Finish(ctx context.Context, c ownership.Cliente) error {
+	if err := e.awaitPlaintexts(ctx, c); err != nil {
+		return e.db.WrapError(err)
+	}
+
 	for {
 		p := e.pass.Load()
 		if unfinished, err := e.isUnfinished(ctx, c); err != nil || !unfinished {
@@ -127,11 +131,18 @@ func (e *Eraser) awaitPass(ctx context.Context) ([]erasure, error) {
 		if delay == 0 {
 			return unfinished, nil
 		}
-		select {
-		case <-time.After(delay): // the pass also serves the deletions that arrive meanwhile
-		case <-ctx.Done():
-			return nil, ctx.Err()
+		if err := sleep(ctx, delay); err != nil { // the pass also serves the deletions that arrive meanwhile
+			return nil, err
 		}
+	}
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
 	}
 }
 

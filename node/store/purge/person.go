@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"go.mau.fi/util/dbutil"
 
@@ -26,16 +27,7 @@ import (
 // Each transaction deletes one batch, so a long log doesn't block other writers. After an interruption, another call
 // deletes the rest. Eraser.Run then wipes a SQLite file in the background.
 func (a *Account) ErasePerson(ctx context.Context, jids address.Chat, onFile func(message []byte)) error {
-	p, err := fence.Read(ctx, a.guard, func(ctx context.Context) (address.Person, error) {
-		known, err := a.eraser.contacts.Identify(ctx, a.guard.Hold.Cliente(), jids)
-		return address.PersonAt(known.Likeliest()...), err
-	})
-	if err != nil {
-		return err
-	}
-	device, err := fence.Read(ctx, a.guard, func(ctx context.Context) (string, error) {
-		return a.eraser.contacts.DeviceJID(ctx, a.guard.Hold.Cliente())
-	})
+	p, device, err := a.mark(ctx, jids)
 	if err != nil {
 		return err
 	}
@@ -59,6 +51,7 @@ func (a *Account) ErasePerson(ctx context.Context, jids address.Chat, onFile fun
 		}
 	}
 
+	a.parts.Marks.AwaitWrites() // those that still found the person's chat
 	if err := a.eraseFilesOf(ctx, p, onFile); err != nil {
 		return err
 	}
@@ -80,8 +73,74 @@ func (a *Account) ErasePerson(ctx context.Context, jids address.Chat, onFile fun
 	if err := a.unwatch(ctx, all); err != nil {
 		return err
 	}
+	if err := a.clearPlaintexts(ctx); err != nil {
+		return err
+	}
 
 	defer a.eraser.wake()
+	return a.erasePairOf(ctx, p)
+}
+
+// identify returns the person whom jids most likely mean, and the JID of the account's device.
+func (a *Account) identify(ctx context.Context, jids address.Chat) (p address.Person, device string, err error) {
+	device, err = fence.Read(ctx, a.guard, func(ctx context.Context) (string, error) {
+		known, err := a.eraser.contacts.Identify(ctx, a.guard.Hold.Cliente(), jids)
+		if err != nil {
+			return "", err
+		}
+		p = address.PersonAt(known.Likeliest()...)
+		return a.eraser.contacts.DeviceJID(ctx, a.guard.Hold.Cliente())
+	})
+	return p, device, err
+}
+
+// mark is like identify, and also keeps what the person has written so far from being stored again. WhatsApp's times are whole seconds, so
+// the marks have the next one, and mark waits for it. A message that follows the erasure is then never taken for an earlier one.
+func (a *Account) mark(ctx context.Context, jids address.Chat) (p address.Person, device string, err error) {
+	at := time.Now().Truncate(time.Second).Add(time.Second)
+
+	for range 2 { // an import that missed the first marks may have stored the person's other address
+		if p, device, err = a.identify(ctx, jids); err != nil {
+			return p, "", err
+		}
+		marked := p.Chat()
+		if p.LID == "" { // WhatsApp may know either national form
+			marked = jids
+		}
+		if err := a.parts.Marks.Put(ctx, at, marked...); err != nil {
+			return p, "", err
+		}
+		a.parts.Marks.AwaitWrites()
+	}
+	return p, device, a.guard.Fail(ctx, sleep(ctx, time.Until(at)))
+}
+
+// EraseTraces deletes what was stored on the arrival of a message that an erasure covers, such as the sender's name and pair, unless the
+// person has a new chat. whatsmeow stores those without telling the store the message's time.
+func (a *Account) EraseTraces(ctx context.Context, jid, messageID string) error {
+	absent, err := a.parts.Marks.Absent(ctx, jid)
+	if err != nil || len(absent) == 0 {
+		return err
+	}
+	p, device, err := a.identify(ctx, address.Of(jid))
+	if err != nil {
+		return err
+	}
+
+	a.parts.Container.Withhold(p) // whatsmeow stores names in the background
+	a.parts.Marks.AwaitWrites()
+
+	err = a.guard.Transact(ctx, func(ctx context.Context) error { // the erasure may have known only the person's other address
+		_, err := a.guard.DB.Exec(ctx, "DELETE FROM files WHERE cliente = $1 AND id = $4 AND (sender IN ($2, $3) OR chat IN ($2, $3))",
+			int64(a.guard.Hold.Cliente()), p.LID, address.Phone(p.Phone), database.SafeKey(messageID))
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if err := a.eraseRowsOf(ctx, device, p.LID, address.Phone(p.Phone)); err != nil {
+		return err
+	}
 	return a.erasePairOf(ctx, p)
 }
 

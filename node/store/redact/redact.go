@@ -39,17 +39,37 @@ func New(phone, lid string) Redactor {
 // Digits returns the person's phone number and LID, as far as they are known. An event without them needs no redaction.
 func (p *Redactor) Digits() []string { return p.digits }
 
-// AppearsIn reports whether a payload mentions the person. It decodes each text, because an escape sequence may end in a digit.
+// AppearsIn reports whether a payload mentions the person.
 func (p *Redactor) AppearsIn(payload []byte) bool {
+	return slices.ContainsFunc(textsOf(payload), func(text string) bool { return p.redactText(text) != text })
+}
+
+// Candidates returns the JIDs of everyone whom an event may mention: each number in its payload and its protobuf message, both as a phone
+// number and as a LID.
+func Candidates(payload, message []byte) (jids []string) {
+	for _, text := range append(textsOf(payload), string(message)) {
+		for _, number := range longDigitRun.FindAllString(text, -1) {
+			number = strings.TrimPrefix(number, "00")
+			jids = append(jids, address.Phone(number), address.LID(number))
+		}
+	}
+	return jids
+}
+
+// longDigitRun matches the numbers that are long enough to be an address.
+var longDigitRun = regexp.MustCompile(`[0-9]{5,}`)
+
+// textsOf returns the strings in a payload. It decodes them, because an escape sequence may end in a digit.
+func textsOf(payload []byte) (texts []string) {
 	d := json.NewDecoder(bytes.NewReader(payload))
 	d.UseNumber()
 	for {
 		token, err := d.Token()
 		if err != nil {
-			return false
+			return texts
 		}
-		if text, ok := token.(string); ok && p.redactText(text) != text {
-			return true
+		if text, ok := token.(string); ok {
+			texts = append(texts, text)
 		}
 	}
 }

@@ -4,11 +4,10 @@ package stories
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/base64"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/settings"
@@ -116,6 +115,5 @@ func (r *Recipients) MarkStoryDeleted(ctx context.Context, story string) error {
 
 // hash returns the stored form of a LID. It includes the account, so that rows of two accounts can't be matched up.
 func (r *Recipients) hash(lid string) string {
-	sum := sha256.Sum256([]byte(r.guard.Hold.Cliente().String() + "/" + lid))
-	return base64.RawURLEncoding.EncodeToString(sum[:12])
+	return contacts.Hash(r.guard.Hold.Cliente(), lid)
 }

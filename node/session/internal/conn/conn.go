@@ -54,6 +54,7 @@ type Conn struct {
 	Labels     context.Context // pprof labels for the goroutines that work for the account
 	Events     chan any        // events for the session's run loop
 	CatchingUp atomic.Bool     // WhatsApp is delivering what it queued while the account was offline
+	Unhandled  atomic.Bool     // a message was left for WhatsApp to redeliver on the next connection
 
 	settings SettingsStore
 	ctx      context.Context
@@ -130,6 +131,7 @@ func (c *Conn) SetStatus(snapshot account.Snapshot) {
 // BeginConnection records the context of a new connection, and the proxy that it will use.
 func (c *Conn) BeginConnection(connCtx context.Context) {
 	c.CatchingUp.Store(false)
+	c.Unhandled.Store(false)
 	proxy := c.Settings().Proxy
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -2,6 +2,7 @@ package contacts
 
 import (
 	"context"
+	"time"
 
 	"golang.org/x/sync/singleflight"
 
@@ -15,6 +16,8 @@ type PurgeStore interface {
 	// ErasePerson deletes the stored data of a person, identified by the first of these JIDs that WhatsApp knows. It
 	// calls file with the protobuf of each deleted message, or part of one, that may have a file.
 	ErasePerson(ctx context.Context, names address.Chat, file func(message []byte)) error
+	// CaughtUp notes that at this time, the account had handled all messages that WhatsApp had queued. It completes pending erasures.
+	CaughtUp(ctx context.Context, at time.Time) error
 }
 
 // Config holds the dependencies of a Service.

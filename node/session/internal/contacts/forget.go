@@ -49,3 +49,18 @@ func (s *Service) forget(names address.Chat) error {
 	s.pictures.dropAll(s.ownNumber())
 	return s.reloadSettings(s.conn.Context()) // ends the subscription to the person's presence
 }
+
+// HandleCaughtUp completes the erasures that had to wait for the messages that WhatsApp had queued. It doesn't block.
+func (s *Service) HandleCaughtUp(connCtx context.Context) {
+	now := time.Now()
+	if connCtx.Err() != nil || s.conn.Unhandled.Load() { // some of those messages may not have been handled
+		return
+	}
+
+	s.conn.Node.Work.Go(func() {
+		ctx := s.conn.Context()
+		if err := s.purge.CaughtUp(ctx, now); err != nil && ctx.Err() == nil {
+			s.conn.Log.Warn("completing an erasure failed; retrying at the next login", "err", err)
+		}
+	})
+}

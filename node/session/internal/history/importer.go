@@ -15,6 +15,7 @@ import (
 
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/proto/waE2E"
+	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/types"
 	"google.golang.org/protobuf/proto"
 
@@ -42,6 +43,8 @@ type Store interface {
 	// Progress returns the progress of the import, which is zero if none has begun since the last link.
 	Progress(ctx context.Context) (account.HistoryImport, error)
 	PutProgress(ctx context.Context, p account.HistoryImport) error
+	// PutPairs stores pairs of a LID and a phone number, except those of erased people.
+	PutPairs(ctx context.Context, pairs []wastore.LIDMapping) error
 	// PutNames stores the names that people have chosen for themselves.
 	PutNames(ctx context.Context, names map[types.JID]string) error
 }

@@ -181,7 +181,7 @@ func (b *batch) flushIfFull() error {
 func (b *batch) flush() error {
 	defer b.reset()
 	if len(b.pairs) > 0 { // first, because tokens are looked up by both addresses
-		if err := b.device.LIDs.PutManyLIDMappings(b.ctx, b.pairs); err != nil {
+		if err := b.store.PutPairs(b.ctx, b.pairs); err != nil {
 			return err
 		}
 	}

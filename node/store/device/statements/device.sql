@@ -3,7 +3,8 @@
 --
 -- The device's columns are followed by: the number of uploaded prekeys; the last event's sequence number; whether there
 -- are legacy messages to move; the last published state; the open sends; the remaining time and the cause
--- of a quarantine; the desired state; the settings; the $6 latest chat timers; whether history chunks are pending (with
+-- of a quarantine; the desired state; the time of the latest erasure of a person;
+-- the settings; the $6 latest chat timers; whether history chunks are pending (with
 -- keys between $7 and $8); until when another gateway may have the same keys; the $9 latest questions; whether the
 -- account follows an app state collection; and the last session snapshot.
 -- Open sends are those whose callers may not know the outcome: the newest $5 since $4, with generated keys between $2
@@ -30,6 +31,7 @@ SELECT c.cliente, d.jid, d.lid, d.registration_id, d.noise_key, d.identity_key,
 		WHERE x.cliente = c.cliente AND rests_until > (extract(epoch FROM clock_timestamp()) * 1000000)::bigint),
 	(SELECT cause FROM crashes x WHERE x.cliente = c.cliente),
 	c.desired,
+	(SELECT COALESCE(MAX(erased_at), 0) FROM erased_people p WHERE p.cliente = c.cliente),
 	(SELECT json_build_array(t.settings, t.has_opt_outs::integer, t.has_bot_pauses::integer) FROM settings t WHERE t.cliente = c.cliente),
 	(SELECT json_agg(json_build_array(chat, seconds, set_at)) FROM (
 		SELECT chat, seconds, set_at FROM timers t WHERE t.cliente = c.cliente ORDER BY t.set_at DESC LIMIT $6
