@@ -107,7 +107,8 @@ func TestErasureClearsPlaintextsThatAnOwnerLeftBehind(t *testing.T) {
 	defer db.Close()
 
 	leaveBehind := func(when string) {
-		_, err := db.Exec(fmt.Sprintf(`INSERT INTO whatsmeow_event_buffer (our_jid, ciphertext_hash, plaintext, server_timestamp, insert_timestamp)
+		_, err := db.Exec(fmt.Sprintf(`INSERT INTO whatsmeow_event_buffer
+			(our_jid, ciphertext_hash, plaintext, server_timestamp, insert_timestamp)
 			SELECT jid, sha256('%[1]s'), 'mi secreto', 0, extract(epoch FROM %[1]s) * 1000 FROM clientes WHERE cliente = %d`, when, c))
 		f.must(err)
 	}

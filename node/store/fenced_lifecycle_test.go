@@ -93,7 +93,10 @@ var otherMethods = map[string][]string{
 	"Stories":      {"Story", "ReachedContacts"},
 	"Restrictions": {"ChatLimits"},
 	"Container": {"Device", "LastSnapshot", "LastStatus", "NeverLoggedIn", "SharedUntil", "SetLoggingOut", "EvictPerson", "Inbox",
-		"Collections", "History"},
+		"Collections", "History", "Withhold"},
+
+	// These repeat steps of ErasePerson, and write only after it.
+	"Purge": {"CaughtUp", "EraseTraces"},
 
 	// Snapshots, updates of sends and receipts are written in the background: see the test above. Append, AppendOnce, AppendAll, Insert,
 	// InsertSent and Reserve are steps of the listed writes. Restore and Listen may move legacy messages, in a fenced transaction.
