@@ -133,6 +133,9 @@ func accountWrites(a *store.Account, device *wastore.Device) map[string]func(ctx
 		"PutTimer": func(ctx context.Context) error {
 			return a.Timers.PutTimer(ctx, them.String(), account.ChatTimer{Seconds: 86400, SetAt: time.Now()})
 		},
+		"PutQuestion": func(ctx context.Context) error {
+			return a.Questions.PutQuestion(ctx, them.String(), account.Question{MessageID: "Q", AskedAt: time.Now()})
+		},
 		"EndQuestion": func(ctx context.Context) error {
 			restoreErr := a.Questions.Restore([]byte(`[["` + them.String() + `", "Q", 1]]`)) // otherwise there is no question to end
 			return errors.Join(restoreErr, a.Questions.EndQuestion(ctx, them.String()))

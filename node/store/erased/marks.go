@@ -99,7 +99,8 @@ func (m *Marks) Put(ctx context.Context, at time.Time, jids ...string) error {
 		}
 		for _, jid := range jids {
 			_, err := m.guard.DB.Exec(ctx, `INSERT INTO erased_people (cliente, hash, erased_at) VALUES ($1, $2, $3)
-				ON CONFLICT (cliente, hash) DO UPDATE SET erased_at = excluded.erased_at WHERE excluded.erased_at > erased_people.erased_at`,
+				ON CONFLICT (cliente, hash) DO UPDATE SET erased_at = excluded.erased_at, cleared = false
+				WHERE excluded.erased_at > erased_people.erased_at`,
 				int64(c), contacts.Hash(c, jid), database.Micros(at))
 			if err != nil {
 				return err

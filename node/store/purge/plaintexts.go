@@ -24,12 +24,27 @@ const (
 )
 
 // CaughtUp notes that at this time, the account had handled all messages that WhatsApp had queued. It completes pending erasures.
+// That reads all of the account's hashes, which would slow down every failover, so it is done only once after an erasure.
 func (a *Account) CaughtUp(ctx context.Context, at time.Time) error {
 	a.caughtUp.Store(&at)
 	if time.Since(a.parts.Marks.Latest()) > device.BufferTTL {
 		return nil
 	}
-	return a.clearPlaintexts(ctx)
+
+	c := a.guard.Hold.Cliente()
+	isDue, err := a.guard.DB.Exists(ctx, "SELECT 1 FROM erased_people WHERE cliente = $1 AND NOT cleared", c)
+	if err != nil || !isDue {
+		return a.guard.Fail(ctx, err)
+	}
+	if err := a.clearPlaintexts(ctx); err != nil {
+		return err
+	}
+
+	return a.guard.Transact(ctx, func(ctx context.Context) error {
+		_, err := a.guard.DB.Exec(ctx, "UPDATE erased_people SET cleared = true WHERE cliente = $1 AND erased_at <= $2 AND NOT cleared",
+			int64(c), database.Micros(at))
+		return err
+	})
 }
 
 // clearPlaintexts deletes the plaintexts that are known to be handled.
