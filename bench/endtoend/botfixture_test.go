@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -30,6 +31,7 @@ type burst struct {
 type burstRecorder struct {
 	t       *testing.T
 	webhook cluster.Webhook
+	isDown  atomic.Bool // it responds with 503, and records nothing
 
 	mu     sync.Mutex   // guards the fields below
 	bursts []burst      // without repetitions
@@ -57,6 +59,10 @@ func (r *burstRecorder) ServeHTTP(w http.ResponseWriter, request *http.Request) 
 		return
 	}
 	checkEvent(r.t, body)
+	if r.isDown.Load() {
+		w.WriteHeader(http.StatusServiceUnavailable)
+		return
+	}
 
 	r.mu.Lock()
 	switch i := slices.IndexFunc(r.bursts, func(other burst) bool { return other.ID == b.ID }); {

@@ -176,7 +176,7 @@ func (f *traceFixture) deleteAccount(c ownership.Cliente) {
 }
 
 // deleteUntilErased repeats a DELETE request until it reports that nothing is left.
-func (f *traceFixture) deleteUntilErased(c ownership.Cliente, path string) {
+func (f *fixture) deleteUntilErased(c ownership.Cliente, path string) {
 	f.t.Helper()
 	testwait.Eventually(f.t, "the deletion to finish", func() bool {
 		request, err := http.NewRequestWithContext(waitCtx(f.t), http.MethodDelete, f.Nodes()[0].URL()+path, nil)

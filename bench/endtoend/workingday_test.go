@@ -23,8 +23,11 @@ const (
 // workingDay runs one account with all protections turned on, and keeps a model of what each customer and the agents must see.
 type workingDay struct {
 	*bridgeFixture
-	group string
-	bot   *burstRecorder
+	number string // the linked number
+	group  string
+	bot    *burstRecorder
+
+	waitStored func(c *customer, id string) // waits until the account has a message of the customer's chat
 
 	step      int
 	customers []*customer
@@ -51,7 +54,8 @@ type customer struct {
 	lastSend   keyedRequest // the latest successful POST /send
 	lastResult []byte
 
-	forBot []string // their texts that were written while the bot wasn't paused
+	forWebhooks []string // their texts
+	forBot      []string // their texts that were written while the bot wasn't paused
 
 	offers []offer // the items of their paused batch
 
@@ -82,15 +86,24 @@ func startWorkingDay(t *testing.T, store string) *workingDay {
 	t.Helper()
 	o := oneNode(store)
 	o.NodeArgs = []string{"--account-storage", "1MB", "--store-key-file", createKeyFile(t)}
-	d := &workingDay{bridgeFixture: startForBridge(t, o).withBridge(true, object{"mark_read": true, "resume_bot": true})}
+	f := startForBridge(t, o)
 
+	d := &workingDay{number: cluster.NumberOf(f.c)}
+	d.waitStored = func(_ *customer, id string) { d.waitEventOf(d.c, id) }
+	d.setUp(f)
 	d.group = d.create("/groups", groupWith(d.ana)).ID
+	d.set(settings{"new_chats_per_day": dayNewChats})
+	return d
+}
+
+// setUp gives an account its Chatwoot, its bot and its keywords.
+func (d *workingDay) setUp(f *outboxFixture) {
+	d.bridgeFixture = f.withBridge(true, object{"mark_read": true, "resume_bot": true})
 	d.set(settings{
-		"send_pace_ms": 20, "outbox_pace_ms": 20, "new_chats_per_day": dayNewChats,
+		"send_pace_ms": 20, "outbox_pace_ms": 20,
 		"opt_out_keywords": []string{"stop"}, "opt_in_keywords": []string{"start"}, "opt_out_reply": dayGoodbye,
 	})
 	d.bot = d.addBotWebhook(1)
-	return d
 }
 
 func (d *workingDay) run(random *rand.Rand) {
@@ -121,8 +134,8 @@ func (d *workingDay) run(random *rand.Rand) {
 	d.wantNoViolations(0)
 }
 
-// text returns a text that no other step uses.
-func (d *workingDay) text(kind string) string { return fmt.Sprint(kind, "-", d.step) }
+// text returns a text that no other step uses, not even as a prefix.
+func (d *workingDay) text(kind string) string { return fmt.Sprintf("%s-%03d", kind, d.step) }
 
 // wouldReach returns the code with which the sending rules reject a request to reach a customer, or "".
 func (d *workingDay) wouldReach(c *customer) string {

@@ -6,7 +6,6 @@ import (
 	"net/http"
 
 	"session-manager/bench/emulator/phone"
-	"session-manager/bench/testkit/cluster"
 	"session-manager/node/lib/testwait"
 )
 
@@ -41,8 +40,19 @@ var dayActions = []dayAction{
 	{"the node restarts", 1, func(d *workingDay, _ *customer) { d.restartAs(currentProgram(d.t)) }},
 }
 
+// write sends a text from a phone, and returns its ID.
+func (d *workingDay) write(from, to, text string) string {
+	id, err := d.Emulator.Write(waitCtx(d.t), from, phone.SendRequest{To: to, Text: text})
+	d.must(err)
+	return id
+}
+
 func (d *workingDay) customerWrites(c *customer, text string) {
-	c.noReceipt = append(c.noReceipt, d.hear(c.number, text))
+	id := d.write(c.number, d.number, text)
+	d.waitStored(c, id)
+
+	c.noReceipt = append(c.noReceipt, id)
+	c.forWebhooks = append(c.forWebhooks, text)
 	c.isKnown = true
 	c.last = text
 	c.unread++
@@ -93,7 +103,7 @@ func (d *workingDay) optIn(c *customer) {
 }
 
 func (d *workingDay) ownerWrites(c *customer) {
-	d.writeOnPhone(c.number, d.text("owner"))
+	d.waitStored(c, d.write(d.number, c.number, d.text("owner")))
 	c.gets(d.text("owner"), "phone")
 	c.unread = 0
 	c.unreadCalls = 0
@@ -102,7 +112,7 @@ func (d *workingDay) ownerWrites(c *customer) {
 
 func (d *workingDay) ownerReads(c *customer) {
 	if len(c.noReceipt) > 0 {
-		d.must(d.Emulator.Read(waitCtx(d.t), cluster.NumberOf(d.c), phone.ReadRequest{IDs: c.noReceipt, To: c.number, Sender: c.number}))
+		d.must(d.Emulator.Read(waitCtx(d.t), d.number, phone.ReadRequest{IDs: c.noReceipt, To: c.number, Sender: c.number}))
 		c.unreadCalls = 0
 	}
 	c.unread = 0
@@ -111,8 +121,9 @@ func (d *workingDay) ownerReads(c *customer) {
 
 func (d *workingDay) sendDirectly(c *customer, fields object) {
 	text := d.text("answer")
+	key := d.text("key")
 	body := textTo(c.number, text, fields)
-	response := d.post(d.node, "/send", d.marshal(body), "Idempotency-Key", text, "Prefer", "wait=20")
+	response := d.post(d.node, "/send", d.marshal(body), "Idempotency-Key", key, "Prefer", "wait=20")
 	if code := d.reach(c); !d.wantOutcome(response, code) {
 		return
 	}
@@ -124,7 +135,7 @@ func (d *workingDay) sendDirectly(c *customer, fields object) {
 	c.gets(text, origin)
 	c.unread = 0
 	c.unreadCalls = 0
-	c.lastSend = keyedRequest{text, "POST", "/send", body}
+	c.lastSend = keyedRequest{key, "POST", "/send", body}
 	c.lastResult = response.body
 }
 
