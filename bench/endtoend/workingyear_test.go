@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"session-manager/bench/testkit/cluster"
 )
@@ -135,6 +136,7 @@ func (y *workingYear) newCustomer() *customer {
 func (y *workingYear) run(transitions []transition) {
 	y.random.Shuffle(len(transitions), reflect.Swapper(transitions))
 	for _, row := range transitions {
+		start := time.Now()
 		y.work()
 		y.checkReceivers(inOrder)
 
@@ -143,6 +145,7 @@ func (y *workingYear) run(transitions []transition) {
 		row.do(y)
 		y.settle()
 
+		y.t.Logf("%s: passed in %.1f s", row.name, time.Since(start).Seconds())
 		y.passed = append(y.passed, row.name)
 		y.story = nil
 	}

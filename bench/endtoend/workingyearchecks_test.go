@@ -106,8 +106,8 @@ func (y *workingYear) lastGap() string {
 }
 
 type webhookHealth struct {
-	ID, Format       string
-	Waiting, Expired int
+	ID, Format string
+	Expired    int
 }
 
 func (y *workingYear) webhookHealth() []webhookHealth {

@@ -32,6 +32,7 @@ var yearTransitions = []transition{
 	{"kill", (*workingYear).kill},
 	{"erase", (*workingYear).eraseCustomers},
 	{"outage", (*workingYear).outage},
+	{"pause", (*workingYear).pausedOutage},
 	{"expiry", (*workingYear).expire},
 	{"new-tenant", (*workingYear).changeTenant},
 }
@@ -139,6 +140,25 @@ func (y *workingYear) outage() {
 
 	y.setReceiversDown(false)
 	y.checkReceivers(inAnyOrder)
+}
+
+// pausedOutage is an outage during which the tenant pauses the webhooks.
+func (y *workingYear) pausedOutage() {
+	y.setReceiversDown(true)
+	y.setWebhooksPaused(true)
+	y.meanwhile(arrivesNow)
+	y.checkBacklog()
+
+	y.setReceiversDown(false)
+	y.setWebhooksPaused(false)
+	y.checkReceivers(inAnyOrder)
+}
+
+func (y *workingYear) setWebhooksPaused(isPaused bool) {
+	y.tell("A caller sets paused to %v on all webhooks.", isPaused)
+	for _, w := range y.webhookHealth() {
+		y.call("POST", "/webhooks/"+w.ID+"/pause", object{"paused": isPaused}, http.StatusOK, nil)
+	}
 }
 
 // expire is an outage that lasts longer than the retention.
