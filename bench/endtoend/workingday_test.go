@@ -38,10 +38,11 @@ type workingDay struct {
 type customer struct {
 	number string
 
-	optedOut bool
-	isKnown  bool // they have written, or have been counted as a new chat
-	isMember bool
-	isPaused bool // a person has taken over from the bot
+	optedOut   bool
+	hasGoodbye bool // their current opt-out has been confirmed
+	isKnown    bool // they have written, or have been counted as a new chat
+	isMember   bool
+	isPaused   bool // a person has taken over from the bot
 
 	shown     []string // the texts on their phone
 	last      string   // the text of the chat's last message

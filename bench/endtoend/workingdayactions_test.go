@@ -91,14 +91,16 @@ func (d *workingDay) resumeBot(c *customer) {
 
 func (d *workingDay) optOut(c *customer) {
 	d.customerWrites(c, "STOP")
-	if !c.optedOut {
+	if !c.hasGoodbye {
 		c.gets(dayGoodbye, "automatic")
 	}
+	c.hasGoodbye = true
 	c.optedOut = true
 }
 
 func (d *workingDay) optIn(c *customer) {
 	d.customerWrites(c, "Start")
+	c.hasGoodbye = false
 	c.optedOut = false
 }
 

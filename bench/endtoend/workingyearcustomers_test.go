@@ -50,12 +50,12 @@ func (y *workingYear) customersWrite() {
 // ask makes a customer write a unique text.
 func (y *workingYear) ask(c *customer) {
 	y.tell("%s (%s) writes a question.", y.names[c], c.number)
+	y.written++
 	y.texts[c] = append(y.texts[c], y.text("question"))
 	y.say(c, y.text("question"))
 }
 
 func (y *workingYear) say(c *customer, text string) {
-	y.written++
 	if y.arrival == optOutArrives || y.arrival == neverArrives {
 		y.write(c.number, y.number, text)
 	} else {
@@ -66,18 +66,24 @@ func (y *workingYear) say(c *customer, text string) {
 // sayStop makes a customer opt out. A STOP that comes with the phone's history gets no reply.
 func (y *workingYear) sayStop(c *customer) {
 	y.tell("%s writes STOP.", y.names[c])
-	y.say(c, "STOP")
-	if y.isLinked() && !c.optedOut {
-		c.gets(dayGoodbye, "automatic")
+	y.written++
+	if y.isLinked() {
+		y.optOut(c)
+	} else {
+		y.say(c, "STOP")
+		c.optedOut = c.optedOut || y.arrival != neverArrives
 	}
-	c.optedOut = c.optedOut || y.arrival != neverArrives
 }
 
 // sayStart makes a customer try to opt in. A START that comes with the phone's history doesn't count.
 func (y *workingYear) sayStart(c *customer) {
 	y.tell("%s writes START.", y.names[c])
-	y.say(c, "Start")
-	c.optedOut = c.optedOut && !y.isLinked()
+	y.written++
+	if y.isLinked() {
+		y.optIn(c)
+	} else {
+		y.say(c, "Start")
+	}
 }
 
 func (y *workingYear) isLinked() bool { return y.arrival == arrivesNow || y.arrival == arrivesAtLogin }
