@@ -41,6 +41,8 @@ type archived struct {
 	byDevice bool   // one of the account's linked devices wrote it
 	viewOnce bool
 	isOld    bool // it comes from AddOldMessages
+
+	isEdited, isRevoked bool
 }
 
 // add appends a message. It ignores statuses and channel posts.
@@ -60,6 +62,19 @@ func (a *archive) add(m archived, content *waE2E.Message) {
 	a.messages = append(a.messages, m)
 }
 
+// apply applies an edit or a deletion, and ignores other changes.
+func (a *archive) apply(c *change) {
+	i := slices.IndexFunc(a.messages, func(m archived) bool { return messageKey{m.author, m.id} == c.target })
+	switch {
+	case i < 0:
+	case c.kind == typeRevoke:
+		a.messages[i].isRevoked = true
+	case c.kind == typeEdit:
+		a.messages[i].isEdited = true
+		a.messages[i].content, _ = proto.Marshal(c.edited) // never fails, as in add
+	}
+}
+
 // archiveReceived keeps a message that the phone displays. The caller holds p.mu.
 func (p *Phone) archiveReceived(n *node, sender types.JID, message *waE2E.Message) {
 	m := archived{id: stanza.Text(n, "id"), chat: stanza.JID(n, "from").ToNonAD(), author: sender.User, at: p.server.Now()}
@@ -70,9 +85,14 @@ func (p *Phone) archiveReceived(n *node, sender types.JID, message *waE2E.Messag
 	p.archive.add(m, message)
 }
 
-// archiveSent keeps a message that the phone has written, unless it changes another one. The caller holds p.mu.
+// archiveSent keeps a message that the phone has written, or applies it to the one that it changes. The caller holds p.mu.
 func (p *Phone) archiveSent(msg outgoing) {
-	if msg.target == (messageKey{}) && msg.message.GetProtocolMessage() == nil {
+	switch edited := unwrap(msg.message).GetProtocolMessage().GetEditedMessage(); {
+	case edited != nil:
+		p.archive.apply(&change{kind: typeEdit, target: msg.target, edited: edited})
+	case unwrap(msg.message).GetProtocolMessage() != nil && (msg.edit == editSenderRevoke || msg.edit == editAdminRevoke):
+		p.archive.apply(&change{kind: typeRevoke, target: msg.target})
+	case msg.target == (messageKey{}) && msg.message.GetProtocolMessage() == nil:
 		p.archive.add(archived{id: msg.id, chat: msg.to, author: p.self.LID.User, at: p.server.Now()}, msg.message)
 	}
 }
@@ -88,12 +108,19 @@ func (p *Phone) webMessage(m archived) (*waWeb.WebMessageInfo, error) {
 	if m.chat.Server == types.GroupServer && !fromMe {
 		info.Participant = new(types.NewJID(m.author, types.HiddenUserServer).String())
 	}
-	if m.viewOnce { // the content never leaves the phone
+	if m.isRevoked {
+		info.MessageStubType = waWeb.WebMessageInfo_REVOKE.Enum()
+	}
+	if m.viewOnce || m.isRevoked { // the content never leaves the phone
 		info.Message = nil
 		return info, nil
 	}
 	err := proto.Unmarshal(m.content, info.Message)
 	info.MessageSecret = messageSecret(info.Message)
+	if m.isEdited { // the form that whatsmeow's ParseWebMessage expects
+		edit := &waE2E.ProtocolMessage{Type: waE2E.ProtocolMessage_MESSAGE_EDIT.Enum(), Key: info.Key, EditedMessage: info.Message}
+		info.Message = &waE2E.Message{EditedMessage: &waE2E.FutureProofMessage{Message: &waE2E.Message{ProtocolMessage: edit}}}
+	}
 	return info, err
 }
 

@@ -143,6 +143,7 @@ func (p *Phone) apply(n *node, id string, c *change) bool {
 		shown.addProblem(fmt.Sprintf("%s that came later than %v after the message, and is not shown", what, window))
 		return true
 	}
+	p.archive.apply(c)
 	c.applyTo(shown, p.numberOf(c.by), p.numberOf)
 	if c.kind == typeEdit && shown.File != nil {
 		if f, _, _ := mediaRefOf(c.edited); f.path == "" || len(f.key) == 0 {

@@ -7,22 +7,23 @@ import (
 	"maps"
 	"slices"
 
-	"go.mau.fi/whatsmeow/proto/waCommon"
 	"go.mau.fi/whatsmeow/proto/waE2E"
 	"go.mau.fi/whatsmeow/proto/waHistorySync"
-	"go.mau.fi/whatsmeow/proto/waWeb"
 	"go.mau.fi/whatsmeow/types"
 	"google.golang.org/protobuf/proto"
 
-	"session-manager/bench/emulator/server"
+	"session-manager/bench/emulator/stanza"
 )
 
 // A phone sends its history to a new device in chunks: the most recent chats, then push names, then other data, then
-// older chats. Each chunk is an uploaded file that a peer message refers to. The first chunk is inlined in its message
+// older messages. Each chunk is an uploaded file that a peer message refers to. The first chunk is inlined in its message
 // if the device requested that when it was paired.
 
-// bootstrapChats is the number of chats in the first chunk.
-const bootstrapChats = 10
+// The first chunk has the latest bootstrapMessages messages of the latest bootstrapChats chats.
+const (
+	bootstrapChats    = 10
+	bootstrapMessages = 3
+)
 
 // sendHistory sends all history chunks to a linked device.
 func (p *Phone) sendHistory(device types.JID, keys *node) error {
@@ -84,7 +85,7 @@ func (p *Phone) announceChunk(chunk *waHistorySync.HistorySync, inlineChunk bool
 	return &waE2E.ProtocolMessage{Type: waE2E.ProtocolMessage_HISTORY_SYNC_NOTIFICATION.Enum(), HistorySyncNotification: notice}, nil
 }
 
-// history builds the history chunks from the phone's inbox texts and contacts.
+// history builds the history chunks from the phone's messages and contacts.
 func (p *Phone) history() []*waHistorySync.HistorySync {
 	chats := p.chats()
 	var names []*waHistorySync.Pushname
@@ -112,43 +113,81 @@ func (p *Phone) history() []*waHistorySync.HistorySync {
 		return cmp.Or(cmp.Compare(b.GetLastMsgTimestamp(), a.GetLastMsgTimestamp()), cmp.Compare(a.GetID(), b.GetID()))
 	})
 	latest := min(len(all), bootstrapChats)
+	first, older := splitChats(all[:latest], bootstrapMessages)
 	return []*waHistorySync.HistorySync{
-		{SyncType: waHistorySync.HistorySync_INITIAL_BOOTSTRAP.Enum(), Conversations: all[:latest], NctSalt: p.salt[:],
+		{SyncType: waHistorySync.HistorySync_INITIAL_BOOTSTRAP.Enum(), Conversations: first, NctSalt: p.salt[:],
 			ChunkOrder: proto.Uint32(1), Progress: proto.Uint32(100)},
 		{SyncType: waHistorySync.HistorySync_PUSH_NAME.Enum(), Pushnames: names},
 		{SyncType: waHistorySync.HistorySync_NON_BLOCKING_DATA.Enum(), PhoneNumberToLidMappings: pairs},
 		// Its progress tells the device that the history is complete.
-		{SyncType: waHistorySync.HistorySync_RECENT.Enum(), Conversations: all[latest:],
+		{SyncType: waHistorySync.HistorySync_RECENT.Enum(), Conversations: slices.Concat(older, all[latest:]),
 			ChunkOrder: proto.Uint32(1), Progress: proto.Uint32(100)},
 	}
 }
 
-// chats groups the inbox by chat JID.
+// splitChats returns the latest n messages of each chat, and the older ones of the chats that have more.
+func splitChats(chats []*waHistorySync.Conversation, n int) (latest, older []*waHistorySync.Conversation) {
+	for _, chat := range chats {
+		if len(chat.Messages) > n {
+			older = append(older, &waHistorySync.Conversation{ID: chat.ID, PnJID: chat.PnJID, Messages: chat.Messages[n:]})
+			chat.Messages = chat.Messages[:n]
+		}
+	}
+	return chats, older
+}
+
+// chats groups the phone's recent messages by chat JID, with the latest first.
 func (p *Phone) chats() map[string]*waHistorySync.Conversation {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	chats := make(map[string]*waHistorySync.Conversation)
-	for _, m := range p.inbox {
-		chat, at := m.chatJID(), uint64(m.At.Unix())
-		if chats[chat] == nil {
-			chats[chat] = &waHistorySync.Conversation{ID: &chat}
+	for _, m := range slices.Backward(p.archive.messages) {
+		if m.isOld {
+			continue
 		}
-		chats[chat].LastMsgTimestamp, chats[chat].UnreadCount = &at, proto.Uint32(chats[chat].GetUnreadCount()+1)
-		if m.isRead {
-			chats[chat].UnreadCount = nil
+
+		info, _ := p.webMessage(m) // never fails: the archive has encoded the content
+		id := m.chat.String()
+		if chats[id] == nil {
+			chats[id] = &waHistorySync.Conversation{ID: &id, LastMsgTimestamp: info.MessageTimestamp}
 		}
-		key := &waCommon.MessageKey{RemoteJID: &chat, FromMe: proto.Bool(false), ID: proto.String(m.ID)}
-		if m.Chat != "" { // a group's message names its author
-			key.Participant = proto.String(server.LIDOf(m.From) + "@lid")
-		}
-		chats[chat].Messages = append(chats[chat].Messages, &waHistorySync.HistorySyncMsg{Message: &waWeb.WebMessageInfo{
-			Key: key, Message: &waE2E.Message{Conversation: proto.String(m.Text)}, MessageTimestamp: &at,
-		}})
+		chats[id].Messages = append(chats[id].Messages, &waHistorySync.HistorySyncMsg{Message: info})
 	}
-	for _, chat := range chats {
-		slices.Reverse(chat.Messages) // the latest comes first
+
+	for _, m := range p.inbox {
+		switch chat := chats[m.chatJID()]; {
+		case chat == nil:
+		case m.isRead:
+			chat.UnreadCount = nil
+		default:
+			chat.UnreadCount = new(chat.GetUnreadCount() + 1)
+		}
 	}
 	return chats
+}
+
+// reuploadChunk uploads a chunk that a device couldn't download, and announces it again.
+func (p *Phone) reuploadChunk(n *node) {
+	id := stanza.Text(n, "id")
+	var notice *waE2E.ProtocolMessage
+	p.mu.Lock()
+	if sent := p.sent[id]; sent != nil && p.reuploads.Code == 0 {
+		notice = proto.CloneOf(sent.message.GetProtocolMessage())
+	}
+	p.mu.Unlock()
+
+	chunk := notice.GetHistorySyncNotification()
+	if chunk == nil || !validReuploadRequest(n, reuploadKey(chunk.GetMediaKey()), id) {
+		return
+	}
+	path, err := p.media.Reupload(chunk.GetDirectPath())
+	if err != nil {
+		return
+	}
+
+	chunk.DirectPath = &path
+	chunk.OriginalMessageID = &id
+	_ = p.answerPeer(stanza.JID(n, "from"), notice) // fails if the device has been unlinked
 }
 
 // ShareHistory sends an additional history chunk, as a file, to a phone's linked devices.

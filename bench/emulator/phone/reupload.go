@@ -70,6 +70,7 @@ func (p *Phone) handleReupload(n *node) {
 	rmr, _ := stanza.Child(n, "rmr")
 	if rmr == nil {
 		p.mu.Unlock()
+		p.reuploadChunk(n)
 		return
 	}
 	id := stanza.Text(n, "id")
@@ -81,7 +82,7 @@ func (p *Phone) handleReupload(n *node) {
 	if policy.ErrorWithPath {
 		resp.Result = waMmsRetry.MediaRetryNotification_GENERAL_ERROR.Enum()
 	}
-	key := hkdfutil.SHA256(file.key, nil, []byte("WhatsApp Media Retry Notification"), 32)
+	key := reuploadKey(file.key)
 	if code == 0 {
 		path, err := p.media.Reupload(file.path)
 		resp.DirectPath = &path
@@ -106,6 +107,10 @@ func (p *Phone) handleReupload(n *node) {
 	}
 	p.server.Deliver(stanza.JID(n, "from"), node{Tag: "notification", Content: []node{content, *rmr},
 		Attrs: attrs{"type": "mediaretry", "id": id, "from": p.self.PN, "t": time.Now().Unix()}})
+}
+
+func reuploadKey(mediaKey []byte) []byte {
+	return hkdfutil.SHA256(mediaKey, nil, []byte("WhatsApp Media Retry Notification"), 32)
 }
 
 // findFile returns the file of a message. rmr identifies the chat and, in a group, the author. The caller holds p.mu.
