@@ -6551,7 +6551,17 @@ components:
             webhooks: {$ref: "#/components/schemas/AccountWebhookHealth"}
             storage: {$ref: "#/components/schemas/AccountStorage"}
             history: {$ref: "#/components/schemas/SessionHistoryPayload"}
+            last_gap: {$ref: "#/components/schemas/AccountGap"}
             retention_seconds: {type: integer, description: "How long messages are kept after they are stored. 0 means forever."}
+    AccountGap:
+      type: object
+      description: The time between the last unlink and the next link of the same number. Absent if there was none.
+      required: [from, to, state, messages]
+      properties:
+        from: {type: string, format: date-time, description: When the account stopped receiving messages.}
+        to: {type: string, format: date-time, description: When it was linked again.}
+        state: {type: string, enum: [recovering, recovered, incomplete, skipped], description: Whether its messages were recovered.}
+        messages: {type: integer, description: "How many messages were recovered, including the account's own."}
     AccountError:
       type: object
       description: The most recent reason why the account couldn't connect or was unlinked.
@@ -6711,6 +6721,10 @@ components:
           type: boolean
           description: >-
             Lets a person answer someone who writes again after opting out, with `by_person`. Defaults to `false`.
+        recover_missed:
+          type: boolean
+          description: >-
+            Recovers the messages from while the account was unlinked, when the same number is linked again. Defaults to `true`.
         # end: settings
         warning:
           type: string
@@ -7136,7 +7150,8 @@ components:
         offline: {type: boolean, description: Whether the message arrived late because the account was offline.}
         history: {type: boolean, description: "`true` if the message was imported from the phone's chat history, at linking or on request."}
         bot_paused_until: {type: string, format: date-time, description: "The end of the pause, if this arrived while the bot was paused."}
-        full_history: {type: boolean, description: "`true` if the message was imported at linking, with the setting `history` at `full`."}
+        full_history: {type: boolean, description: "`true` if it was imported at linking, with `history` at `full` or after events expired."}
+        missed: {type: boolean, description: "`true` if it was written while the account was unlinked, and recovered from the phone."}
         history_ack: {type: integer, description: "The `ack` of the account's message when it was imported, if it had been delivered."}
         broadcast: {type: boolean, description: "`true` if the phone sent it to a broadcast list. Each recipient's copy has the same `id`."}
         source:
@@ -9435,6 +9450,10 @@ components:
           type: [boolean, "null"]
           description: >-
             Lets a person answer someone who writes again after opting out, with `by_person`. Defaults to `false`.
+        recover_missed:
+          type: [boolean, "null"]
+          description: >-
+            Recovers the messages from while the account was unlinked, when the same number is linked again. Defaults to `true`.
         # end: settings patch
         warning: {description: "Ignored, so that you can send a response back."}
     UpdateWebhookRequest:
@@ -11034,7 +11053,8 @@ components:
         offline: {type: boolean, description: Whether the message arrived late because the account was offline.}
         history: {type: boolean, description: "`true` if the message was imported from the phone's chat history, at linking or on request."}
         bot_paused_until: {type: string, format: date-time, description: "The end of the pause, if this arrived while the bot was paused."}
-        full_history: {type: boolean, description: "`true` if the message was imported at linking, with the setting `history` at `full`."}
+        full_history: {type: boolean, description: "`true` if it was imported at linking, with `history` at `full` or after events expired."}
+        missed: {type: boolean, description: "`true` if it was written while the account was unlinked, and recovered from the phone."}
         history_ack: {type: integer, description: "The `ack` of the account's message when it was imported, if it had been delivered."}
         broadcast: {type: boolean, description: "`true` if the phone sent it to a broadcast list. Each recipient's copy has the same `id`."}
         source:

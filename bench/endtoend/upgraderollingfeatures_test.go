@@ -21,6 +21,7 @@ var rollingFeatures = []func(*rollingFixture) (check func(*cluster.Node)){
 
 	(*rollingFixture).pollsWithAddedOptionsAreRead, // harmless
 	(*rollingFixture).disappearingMessagesOpen,     // harmless
+	(*rollingFixture).recoverMissedSurvives,        // harmless
 	(*rollingFixture).missedCallsAreListed,         // harmless
 	(*rollingFixture).erasedPeopleCanWriteAgain,    // harmless
 }

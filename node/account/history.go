@@ -12,6 +12,7 @@ type HistoryChunk struct {
 	ID           string // ID of the announcing message
 	Priority     byte   // chunks with lower values are processed first
 	Announcement []byte // protobuf
+	IsReupload   bool   // it replaces the stored announcement with this ID
 }
 
 // Errors of RequestHistory and RecoverMessage. Nothing was sent to the phone.

@@ -45,6 +45,8 @@ type Settings struct {
 
 	// Label is the caller's name for the account. Sessions don't use it. It has its own column, which the lists of accounts read.
 	Label string `json:"-"`
+	// NoRecoverMissed is the inverse of the API's recover_missed. It has its own column, because release 1.0 would drop it from the JSON.
+	NoRecoverMissed bool `json:"-"`
 
 	// The store sets these fields, and callers can't.
 	HasOptOuts   bool `json:"-"` // the opt-out list may have entries
@@ -109,6 +111,8 @@ var SettingTable = []Setting{
 	{Name: "reply_after_opt_out", Field: func(s *Settings) any { return &s.Rules.ReplyAfterOptOut }, AffectsOutbox: true,
 		Description: "Lets a person [answer](bans.md#answer-a-person-who-has-opted-out) someone who writes again after opting out, with " +
 			"`by_person`."},
+	{Name: "recover_missed", Field: func(s *Settings) any { return (*InvertedSetting)(&s.NoRecoverMissed) },
+		Description: "[Recovers the messages](linking.md#link-again) from while the account was unlinked, when the same number is linked again."},
 }
 
 // MaxWatched is the maximum number of presence subscriptions per account.

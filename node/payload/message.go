@@ -33,6 +33,7 @@ type Message struct {
 	At       string     `json:"timestamp"`
 	Offline  bool       `json:"offline"`           // delivered late, because the account was offline
 	History  bool       `json:"history,omitempty"` // imported from the phone's old chats, at linking or on request
+	Missed   bool       `json:"missed,omitempty"`  // written while the account was unlinked, and recovered from the phone
 	account.Annotations
 	Origin account.Origin  `json:"origin,omitempty"`  // set whenever Source is
 	SentBy string          `json:"sent_by,omitempty"` // the name of the API key
@@ -41,7 +42,7 @@ type Message struct {
 	AddedOption string `json:"added_option,omitempty"` // what an edit adds to a poll; such an edit has no other content
 
 	Broadcast   bool        `json:"broadcast,omitempty"`    // one recipient's copy of the account's message to a broadcast list
-	FullHistory bool        `json:"full_history,omitempty"` // imported at linking, with the setting history at full
+	FullHistory bool        `json:"full_history,omitempty"` // imported at linking, in a full import or possibly for the second time
 	HistoryAck  account.Ack `json:"history_ack,omitempty"`  // the delivery status of the account's message when it was imported
 
 	BotPausedUntil string `json:"bot_paused_until,omitempty"` // for what a person wrote while the bot was paused in the chat

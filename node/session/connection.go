@@ -46,7 +46,7 @@ func (s *Session) load(probe bool) lifecycle.Event {
 		if device.ID != nil && found.Unproven && device.PushName == "" { // linked by the previous owner
 			s.sender.ExpectName()
 		}
-		s.history.Load()
+		s.history.Load(s.state.peek())
 		s.rosters.Reset()
 		s.limits.Reset()
 		s.conn.SetClient(s.client, device.PushName)

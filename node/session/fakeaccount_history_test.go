@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"time"
 
 	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/types"
@@ -22,7 +23,7 @@ func (acct *fakeAccount) PutChunk(_ context.Context, p account.HistoryChunk) err
 	if acct.chunks == nil {
 		acct.chunks = map[string][]byte{}
 	}
-	if key := string(rune('0'+p.Priority)) + p.ID; acct.chunks[key] == nil {
+	if key := string(rune('0'+p.Priority)) + p.ID; acct.chunks[key] == nil || p.IsReupload {
 		acct.chunks[key] = p.Announcement
 	}
 	return nil
@@ -59,6 +60,25 @@ func (acct *fakeAccount) Progress(context.Context) (p account.HistoryImport, _ e
 
 func (acct *fakeAccount) PutProgress(_ context.Context, p account.HistoryImport) error {
 	acct.update(func() { acct.historyImport = p })
+	return nil
+}
+
+// SetUnlinking begins the gap immediately, as if the same number were linked.
+func (acct *fakeAccount) SetUnlinking(u account.Unlinking) {
+	acct.update(func() {
+		if u.At.After(acct.gap.To) {
+			acct.gap = acct.gap.Next(u, time.Time{}, time.Now(), acct.settings)
+		}
+	})
+}
+
+func (acct *fakeAccount) Gap(context.Context) (g account.Gap, _ error) {
+	acct.update(func() { g = acct.gap })
+	return g, nil
+}
+
+func (acct *fakeAccount) PutGap(_ context.Context, g account.Gap) error {
+	acct.update(func() { acct.gap = g })
 	return nil
 }
 

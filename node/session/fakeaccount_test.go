@@ -66,6 +66,7 @@ type fakeAccount struct {
 	files           []account.FileRecord
 	chunks          map[string][]byte // history chunk notifications, by priority and ID
 	historyImport   account.HistoryImport
+	gap             account.Gap
 	onImport        func(first account.Incoming) // called before a batch of history is stored
 	names           map[types.JID]string
 	limits          account.ChatLimits

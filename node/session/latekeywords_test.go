@@ -15,7 +15,7 @@ func TestStopWrittenWhileUnlinkedCounts(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
-	acct.settings = account.Settings{History: account.HistoryRecent, Rules: keywordRules}
+	acct.settings = account.Settings{Rules: keywordRules}
 	acct.settings.Rules.OptOutReply = "Listo"
 	s := fx.pair(acct)
 	const early, sameChunk, otherChunk, listed = "34600000001", "34600000002", "34600000003", "34600000004"
@@ -32,7 +32,6 @@ func TestStopWrittenWhileUnlinkedCounts(t *testing.T) {
 	fx.must(err)
 	fx.waitState(s, account.Ready)
 	fx.shareRecent(50, oldChat(otherChunk, oldText("A", "start", now)), oldChat(listed, oldText("B", "start", now)))
-	fx.awaitImport(acct)
 	if _, ok := s.Online(); ok {
 		t.Error("the outbox may send before the import has ended")
 	}

@@ -271,7 +271,7 @@ func (s *Session) Paired() bool {
 	return false
 }
 
-// maxCatchUp is how long Online waits for the messages that were written while the account was offline or unlinked.
+// maxCatchUp is how long Online waits for the messages that were written while the account was offline.
 const maxCatchUp = 2 * time.Minute
 
 // Online reports whether the outbox may send, and if so returns the account's number, such as "+549…". The session must be READY and
@@ -281,7 +281,7 @@ func (s *Session) Online() (phone string, ok bool) {
 	if current.State != account.Ready || current.Stopping != nil || s.conn.CatchingUp.Load() && time.Since(current.ConnectedAt) < maxCatchUp {
 		return "", false
 	}
-	if s.conn.Settings().ImportsHistory() && time.Since(s.state.peek().RelinkedAt) < maxCatchUp && !s.history.Finished() {
+	if s.history.DelaysOutbox() {
 		return "", false
 	}
 	return current.Phone, true

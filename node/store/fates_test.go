@@ -117,6 +117,7 @@ func onFilledAccount(t *testing.T, test func(t *testing.T, s *store.Store, a *st
 		a, device, hold := storetest.PairedAccount(t, s, 5, 10, firstNumber)
 		storePeople(t, s, a, device, hold)
 		storeMoreAboutEva(t, s, a, device)
+		storetest.Must(t, a.History.PutGap(storetest.Context(t), account.Gap{State: account.GapRecovered}))
 		storetest.Must(t, a.History.PutProgress(storetest.Context(t), account.HistoryImport{State: account.HistoryDone}))
 
 		test(t, s, a)

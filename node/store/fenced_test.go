@@ -163,6 +163,9 @@ func accountWrites(a *store.Account, device *wastore.Device) map[string]func(ctx
 		"PutChunk": func(ctx context.Context) error {
 			return a.History.PutChunk(ctx, account.HistoryChunk{ID: "LATE", Priority: 1, Announcement: []byte("p")})
 		},
+		"PutGap": func(ctx context.Context) error {
+			return a.History.PutGap(ctx, account.Gap{State: account.GapRecovered})
+		},
 		"PutProgress": func(ctx context.Context) error {
 			return a.History.PutProgress(ctx, account.HistoryImport{State: account.HistoryDone})
 		},

@@ -191,6 +191,7 @@ type Account struct {
 	// The fields below are set only by Sessions.Get.
 	Storage   account.Storage
 	History   account.HistoryImport
+	LastGap   account.Gap
 	Retention time.Duration // how long events are kept; 0 means forever
 }
 
@@ -214,8 +215,23 @@ type accountDetailBody struct {
 	Webhooks webhookStatsBody       `json:"webhooks"`
 	Storage  storageBody            `json:"storage"`
 	History  *payload.HistoryImport `json:"history"`
+	LastGap  *gapBody               `json:"last_gap,omitempty"`
 
 	RetentionSeconds int64 `json:"retention_seconds"`
+}
+
+type gapBody struct {
+	From     string           `json:"from"`
+	To       string           `json:"to"`
+	State    account.GapState `json:"state"`
+	Messages int              `json:"messages"`
+}
+
+func gapOf(g account.Gap) *gapBody {
+	if g.State == "" {
+		return nil
+	}
+	return &gapBody{rest.Time(g.From), rest.Time(g.To), g.Outcome(), g.Messages}
 }
 
 type pairingBody struct {
@@ -247,7 +263,7 @@ func Detail(a *Account, q account.Queues) call.Response {
 	}
 	return call.JSON(http.StatusOK, accountDetailBody{
 		accountOf(a), p, queueBody{q.Events, q.Sends}, webhookStatsBody{q.DisabledWebhooks, q.DeadLetters}, storageOf(a.Storage),
-		payload.NewHistoryImport(a.History.At(time.Now())), int64(a.Retention.Seconds()),
+		payload.NewHistoryImport(a.History.At(time.Now())), gapOf(a.LastGap), int64(a.Retention.Seconds()),
 	})
 }
 

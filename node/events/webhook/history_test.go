@@ -7,16 +7,16 @@ import (
 )
 
 func TestWhichWebhooksGetImportedMessages(t *testing.T) {
-	payloads := [3]string{`{"text":"live"}`, `{"history":true}`, `{"history":true,"full_history":true}`}
+	payloads := [4]string{`{"text":"live"}`, `{"history":true}`, `{"history":true,"full_history":true}`, `{"history":true,"missed":true}`}
 	for name, c := range map[string]struct {
 		webhook account.Webhook
-		gets    [3]bool
+		gets    [4]bool
 	}{
-		"default": {account.Webhook{}, [3]bool{true, true, false}},
-		"true":    {account.Webhook{History: new(true)}, [3]bool{true, true, true}},
-		"false":   {account.Webhook{History: new(false)}, [3]bool{true, false, false}},
-		"bot":     {account.Webhook{Burst: account.Burst{QuietSeconds: 3, MaxSeconds: 20}}, [3]bool{true, false, false}},
-		"bridge":  {account.Webhook{Format: account.FormatChatwoot}, [3]bool{true, false, false}},
+		"default": {account.Webhook{}, [4]bool{true, true, false, true}},
+		"true":    {account.Webhook{History: new(true)}, [4]bool{true, true, true, true}},
+		"false":   {account.Webhook{History: new(false)}, [4]bool{true, false, false, false}},
+		"bot":     {account.Webhook{Burst: account.Burst{QuietSeconds: 3, MaxSeconds: 20}}, [4]bool{true, false, false, false}},
+		"bridge":  {account.Webhook{Format: account.FormatChatwoot}, [4]bool{true, false, false, true}},
 	} {
 		h := hook{Webhook: c.webhook}
 		for i, payload := range payloads {

@@ -38,6 +38,7 @@ type subject struct {
 	Media          *struct{} `json:"media"`
 	History        bool      `json:"history"`
 	FullHistory    bool      `json:"full_history"`
+	Missed         bool      `json:"missed"`
 	BotPausedUntil string    `json:"bot_paused_until"`
 }
 
@@ -66,19 +67,19 @@ func (h *hook) ignores(e *account.Event) bool {
 	}
 
 	s := subjectOf(e)
-	if h.UnlessBotPaused && s.BotPausedUntil != "" || s.History && h.skipsImported(e, s.FullHistory) {
+	if h.UnlessBotPaused && s.BotPausedUntil != "" || s.History && h.skipsImported(e, &s) {
 		return true
 	}
 	return s.Chat != "" && h.ignored.has(s.addresses())
 }
 
 // skipsImported reports whether the webhook skips an event from the phone's history. Live events would wait behind a full import, a bot
-// would answer old messages, and Chatwoot dates messages by their arrival.
-func (h *hook) skipsImported(e *account.Event, isFull bool) bool {
+// would answer old messages, and Chatwoot dates messages by their arrival, which is close enough only for missed ones.
+func (h *hook) skipsImported(e *account.Event, s *subject) bool {
 	if h.History != nil {
 		return !*h.History
 	}
-	return isFull || h.collects(e) || h.Format == account.FormatChatwoot
+	return s.FullHistory || h.collects(e) || h.Format == account.FormatChatwoot && !s.Missed
 }
 
 // collects reports whether the webhook gets events like this one in bursts.

@@ -1,6 +1,7 @@
 package device
 
 import (
+	"cmp"
 	"context"
 	_ "embed"
 	"sync"
@@ -89,6 +90,8 @@ func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error
 	if first && c.deleting.Load() { // the phone scanned the code a moment too late
 		return account.ErrDeleted
 	}
+
+	var questions []byte
 	err := transactSealing(ctx, c.guard, func(ctx context.Context, w seal.Write) error {
 		args, err := deviceArgs(w, device)
 		if err != nil {
@@ -114,12 +117,21 @@ func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error
 		if err != nil || !first {
 			return err
 		}
-		return FinishLink(ctx, c.guard.DB, c.guard.Hold.Cliente(), *device.ID)
+
+		if err := c.history.beginGap(ctx); err != nil {
+			return err
+		}
+		if err := FinishLink(ctx, c.guard.DB, c.guard.Hold.Cliente(), *device.ID); err != nil {
+			return err
+		}
+		questions, err = c.parts.Questions.Read(ctx) // a missed message may answer one
+		return err
 	})
 	if first {
 		// Like whatsmeow, install the stores even if the save has failed. Later saves must not, because other goroutines read the fields.
 		c.install(device, true)
-		c.clearChatState()
+		c.parts.Timers.clear()
+		err = cmp.Or(err, c.parts.Questions.Restore(questions))
 	}
 	return err
 }
@@ -193,12 +205,6 @@ func (c *Container) DeleteDevice(ctx context.Context, device *wastore.Device) er
 			int64(c.guard.Hold.Cliente()), device.ID.String())
 		return err
 	})
-}
-
-// clearChatState clears the caches after the timers and questions of a former device were deleted.
-func (c *Container) clearChatState() {
-	c.parts.Timers.clear()
-	c.parts.Questions.Clear()
 }
 
 // EvictPerson removes the person with these JIDs from the account's caches, after their rows were deleted. A timer stays under the LID.

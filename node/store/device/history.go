@@ -34,6 +34,7 @@ var putBufferedSQL string
 type History struct {
 	container *Container
 	pending   atomic.Bool // see HasChunks
+	unlinking atomic.Pointer[account.Unlinking]
 }
 
 // PutNames stores push names by JID. It skips those of erased people, and names that the database rejects.
@@ -90,14 +91,21 @@ func chunkKeyRange() (first, last []byte) {
 	return append([]byte(chunkPrefix), make([]byte, rest)...), append([]byte(chunkPrefix), bytes.Repeat([]byte{0xff}, rest)...)
 }
 
-// PutChunk stores the announcement of a history chunk for about BufferTTL. Storing it again has no effect.
+// PutChunk stores the announcement of a history chunk for about BufferTTL. Storing it again has no effect, except for a reupload.
 func (h *History) PutChunk(ctx context.Context, p account.HistoryChunk) error {
 	s, err := h.container.currentStores()
 	if err != nil {
 		return err
 	}
 	e := bufferedEvent{chunkKey(p), p.Announcement, time.Now(), time.Now()}
-	return withSealing(ctx, s.guard, func(w seal.Write) error {
+	return transactSealing(ctx, s.guard, func(ctx context.Context, w seal.Write) error {
+		if p.IsReupload {
+			const query = "DELETE FROM whatsmeow_event_buffer WHERE our_jid = $1 AND ciphertext_hash = $2"
+			if _, err := s.guard.DB.Exec(ctx, query, s.inner.JID, chunkKey(p)); err != nil {
+				return err
+			}
+		}
+
 		_, err := s.guard.ExecChecked(ctx, putBufferedSQL, append([]any{s.inner.JID}, e.args(w)...)...)
 		return err
 	})

@@ -12,8 +12,8 @@ import (
 	"session-manager/node/store/schema"
 )
 
-// FinishLink ends what applied only to an account's previous numbers: their bot pauses and unread chats. Call it in the transaction that
-// has assigned the device to the account. It returns errors untranslated.
+// FinishLink ends what applied only to an account's previous numbers: their bot pauses, questions, gap and unread chats. Call it in the
+// transaction that has assigned the device to the account. It returns errors untranslated.
 func FinishLink(ctx context.Context, db *database.Client, c ownership.Cliente, device types.JID) error {
 	var previous string
 	if err := db.QueryRow(ctx, "SELECT last_device FROM clientes WHERE cliente = $1", int64(c)).Scan(&previous); err != nil {

@@ -22,6 +22,8 @@ var (
 	endQuestionSQL string
 	//go:embed statements/fenced/put_question.sql
 	putQuestionSQL string
+	//go:embed statements/questions.sql
+	questionsSQL string
 )
 
 // Questions stores and caches the open question in each chat of one account.
@@ -42,13 +44,6 @@ func (qs *Questions) Evict(chats ...string) {
 	for _, chat := range chats {
 		delete(qs.questions, chat)
 	}
-}
-
-// Clear empties the cache, after all rows of the account were deleted.
-func (qs *Questions) Clear() {
-	qs.mu.Lock()
-	defer qs.mu.Unlock()
-	qs.questions = nil
 }
 
 // MaxQuestions is the maximum number of questions cached per account, some 150 bytes each. The latest ones are kept.
@@ -132,6 +127,12 @@ func (qs *Questions) PutQuestion(ctx context.Context, chat string, q account.Que
 		delete(qs.questions, oldest)
 	}
 	return nil
+}
+
+// Read returns the stored questions as JSON for Restore. It returns errors untranslated.
+func (qs *Questions) Read(ctx context.Context) (data []byte, err error) {
+	err = qs.guard.DB.QueryRow(ctx, questionsSQL, int64(qs.guard.Hold.Cliente()), MaxQuestions).Scan(&data)
+	return data, err
 }
 
 // Restore fills the cache from the JSON that was read with the device.

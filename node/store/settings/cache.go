@@ -100,11 +100,11 @@ func (c *Cache) ReadLocked(ctx context.Context) (account.Settings, error) {
 	return c.fill(set), nil
 }
 
-// Restore fills the cache from the JSON array that was read with the device: [settings, has_opt_outs, has_bot_pauses].
+// Restore fills the cache from the JSON array that was read with the device: [settings, has_opt_outs, has_bot_pauses, no_recover_missed].
 func (c *Cache) Restore(ctx context.Context, data sql.NullString) (err error) {
 	var set account.Settings
 	if data.Valid {
-		var row [3]any
+		var row [4]any
 		if err := json.Unmarshal([]byte(data.String), &row); err != nil {
 			return err
 		}
@@ -114,6 +114,7 @@ func (c *Cache) Restore(ctx context.Context, data sql.NullString) (err error) {
 		}
 		set.HasOptOuts = row[1] == 1.0
 		set.HasBotPauses = row[2] == 1.0
+		set.NoRecoverMissed = row[3] == 1.0
 	}
 	c.fill(set)
 	return nil

@@ -42,8 +42,8 @@ func read(ctx context.Context, db *database.Client, sealer *seal.Sealer, c owner
 
 // readRow returns the settings that have their own columns, and the JSON of the others.
 func readRow(ctx context.Context, db *database.Client, c ownership.Cliente) (columns account.Settings, text string, err error) {
-	err = db.QueryRow(ctx, "SELECT settings, label, has_opt_outs, has_bot_pauses FROM settings WHERE cliente = $1", int64(c)).
-		Scan(&text, &columns.Label, &columns.HasOptOuts, &columns.HasBotPauses)
+	err = db.QueryRow(ctx, "SELECT settings, label, no_recover_missed, has_opt_outs, has_bot_pauses FROM settings WHERE cliente = $1", int64(c)).
+		Scan(&text, &columns.Label, &columns.NoRecoverMissed, &columns.HasOptOuts, &columns.HasBotPauses)
 	return columns, text, err
 }
 
@@ -93,7 +93,8 @@ func (s *Store) ChangeSettings(
 		if err != nil {
 			return err
 		}
-		_, err = s.db.Exec(ctx, "UPDATE settings SET settings = $2, label = $3 WHERE cliente = $1", int64(c), text, set.Label)
+		_, err = s.db.Exec(ctx, "UPDATE settings SET settings = $2, label = $3, no_recover_missed = $4 WHERE cliente = $1",
+			int64(c), text, set.Label, set.NoRecoverMissed)
 		return err
 	})
 	if changeErr != nil {

@@ -106,6 +106,9 @@ func (a accountLister) Get(ctx context.Context, c ownership.Cliente) (api.Accoun
 	info := a.describe(&entry)
 	info.Storage = a.usage.Usage(ctx, c)
 	info.Retention = a.retention
+	if info.LastGap, err = device.ReadGap(ctx, a.store.DB, c); err != nil {
+		return api.Account{}, account.Queues{}, false, err
+	}
 	info.History, err = device.ReadHistoryImport(ctx, a.store.DB, c)
 	return info, queues, true, err
 }

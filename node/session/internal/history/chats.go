@@ -43,7 +43,8 @@ func (im *Importer) storeChats(ctx context.Context, client *whatsmeow.Client, st
 	}
 	for chat, last := range lastIncoming {
 		addresses := addr.OfChat(addr.People(ctx, client), chat, types.EmptyJID)
-		if err := im.chats.MarkImportedUnread(ctx, addresses, last, states[chat].Unread); err != nil {
+		unread := max(states[chat].Unread-im.recovery.incoming[chat], 0) // missed messages count by themselves
+		if err := im.chats.MarkImportedUnread(ctx, addresses, last, unread); err != nil {
 			return err
 		}
 	}

@@ -22,6 +22,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/lib/fair"
 	"session-manager/node/session/internal/conn"
+	"session-manager/node/session/internal/lifecycle"
 	"session-manager/node/session/internal/receive"
 	"session-manager/node/session/internal/resolve"
 )
@@ -45,12 +46,20 @@ type Store interface {
 	PutProgress(ctx context.Context, p account.HistoryImport) error
 	// PutPairs stores pairs of a LID and a phone number, except those of erased people.
 	PutPairs(ctx context.Context, pairs []wastore.LIDMapping) error
+	// SetUnlinking says how the last link ended, so that the next one stores a gap.
+	SetUnlinking(u account.Unlinking)
+	// Gap returns the gap that the current link has ended, which is zero if there is none.
+	Gap(ctx context.Context) (account.Gap, error)
+	PutGap(ctx context.Context, g account.Gap) error
 	// PutNames stores the names that people have chosen for themselves.
 	PutNames(ctx context.Context, names map[types.JID]string) error
 }
 
 // Shared holds what the imports of all accounts of a node share.
 type Shared struct {
+	// Patience is how long the phone may take to send the next chunk of a gap, or to upload a chunk again. Tests change it.
+	Patience time.Duration
+
 	dir       string
 	downloads *fair.Pool
 	parses    *fair.Pool // has one slot, because parsing loads the CPU and the store
@@ -58,7 +67,7 @@ type Shared struct {
 
 // NewShared returns a Shared that keeps downloads in dir, or in the system's temporary directory if dir is "".
 func NewShared(dir string) *Shared {
-	return &Shared{dir: dir, downloads: fair.NewPool(maxDownloads), parses: fair.NewPool(1)}
+	return &Shared{Patience: 2 * time.Minute, dir: dir, downloads: fair.NewPool(maxDownloads), parses: fair.NewPool(1)}
 }
 
 // Config holds the dependencies of an Importer.
@@ -93,12 +102,15 @@ type Importer struct {
 	work         sync.WaitGroup // the import goroutine
 	wake         chan struct{}  // capacity 1: signals a new chunk
 	stopWatching func() bool    // stops the timer of watchSilence; used only by that goroutine, and after it
+	recovery     *recovery      // used like stopWatching
 
 	mu      sync.Mutex // guards the fields below; acquired before conn's lock
 	pending bool       // the store may have chunks
 	running bool       // a goroutine is importing
-	hasLast bool       // the phone has announced the last chunk of its recent history
 	closed  bool       // no more imports start
+
+	recoveredOn context.Context      // the last connection on which no gap was left to recover
+	reuploads   map[string]time.Time // when the phone was asked to upload a chunk again, by the ID of its announcement
 }
 
 // NewImporter returns the Importer of an account.
@@ -106,34 +118,29 @@ func NewImporter(c *conn.Conn, cfg Config) *Importer {
 	return &Importer{
 		conn: c, store: cfg.Store, chats: cfg.Chats, shared: cfg.Shared, timers: cfg.Timers, subjects: cfg.Subjects, receiver: cfg.Receiver,
 		requester: cfg.Requester, events: cfg.Events, unlinkedAt: cfg.UnlinkedAt, wake: make(chan struct{}, 1),
-		stopWatching: func() bool { return false },
+		stopWatching: func() bool { return false }, recovery: new(recovery), reuploads: make(map[string]time.Time),
 	}
 }
 
-// Load checks whether a previous owner has left chunks to import. Call it after the device has been loaded.
-func (im *Importer) Load() {
+// Load checks whether a previous owner has left chunks to import, and prepares the next link. Call it after the device has been loaded.
+func (im *Importer) Load(last account.Snapshot) {
+	isLogout := last.Unlinked == account.LoggedOut || last.Unlinked.Code == lifecycle.CodeUnconfirmed
+	im.store.SetUnlinking(account.Unlinking{LinkedAt: last.RelinkedAt, At: last.UnlinkedAt, IsLogout: isLogout})
+
 	found := im.store.HasChunks()
 	im.mu.Lock()
 	defer im.mu.Unlock()
 	im.pending = im.pending || found
-	im.hasLast = false
-}
-
-// Finished reports whether the phone's recent history is imported. It stays false if the previous owner received the last announcement.
-func (im *Importer) Finished() bool {
-	im.mu.Lock()
-	defer im.mu.Unlock()
-	return im.hasLast && !im.pending && !im.running
 }
 
 // Resume continues the import after a login, if chunks are left or more may come.
-func (im *Importer) Resume() { im.start(im.isFull()) }
+func (im *Importer) Resume() { im.start(im.isFull() || !im.unlinkedAt().IsZero()) }
 
 const (
 	// chunkTimeout bounds the import of one chunk, which holds a download slot until it ends.
 	chunkTimeout = 30 * time.Minute
 	// minBackoff and maxBackoff bound the delay after a failed download, which doubles each time.
-	minBackoff, maxBackoff = 10 * time.Second, 10 * time.Minute
+	minBackoff, maxBackoff = 2 * time.Second, 10 * time.Minute
 )
 
 // chunkOrder lists the kinds of chunks that are imported, and their order. A caller is waiting for an answer, so it comes first,
@@ -166,21 +173,23 @@ func (im *Importer) HandleNotification(connCtx context.Context, info *types.Mess
 		return true
 	}
 
-	announcement, err := proto.Marshal(chunk)
-	if err != nil {
+	stored := account.HistoryChunk{ID: info.ID, Priority: order, IsReupload: im.awaitsReupload(chunk)}
+	if stored.IsReupload {
+		stored.ID = chunk.GetOriginalMessageID()
+	}
+	chunk = proto.CloneOf(chunk)
+	chunk.OriginalMessageID = &stored.ID // for requestReupload
+
+	var err error
+	if stored.Announcement, err = proto.Marshal(chunk); err != nil {
 		im.conn.Log.Error("marshaling a history announcement failed", "err", err) // can't happen: the message was just unmarshaled
 		return true
 	}
-	if !im.conn.Persist(func() error {
-		return im.store.PutChunk(connCtx, account.HistoryChunk{ID: info.ID, Priority: order, Announcement: announcement})
-	}) {
+	if !im.conn.Persist(func() error { return im.store.PutChunk(connCtx, stored) }) {
 		return false
 	}
-	im.start(true)
 
-	im.mu.Lock()
-	defer im.mu.Unlock()
-	im.hasLast = im.hasLast || chunk.GetSyncType() == waE2E.HistorySyncType_RECENT && chunk.GetProgress() == 100
+	im.start(true)
 	return true
 }
 
@@ -213,7 +222,9 @@ func (im *Importer) run() {
 		}
 		im.pending = false
 		im.mu.Unlock()
-		if complete := im.importAll(connCtx, client); im.watchSilence(connCtx) == nil && complete {
+
+		complete := im.loadRecovery(connCtx, client) == nil && im.importAll(connCtx, client)
+		if im.watchGap(connCtx, client, complete) == nil && im.watchSilence(connCtx) == nil && complete {
 			backoff = minBackoff
 			continue
 		}
@@ -224,8 +235,8 @@ func (im *Importer) run() {
 		case <-connCtx.Done():
 		case <-im.wake:
 		case <-time.After(backoff):
+			backoff = min(2*backoff, maxBackoff)
 		}
-		backoff = min(2*backoff, maxBackoff)
 	}
 }
 
@@ -236,13 +247,14 @@ func (im *Importer) Close() {
 	im.mu.Unlock()
 	im.work.Wait()
 	im.stopWatching()
+	im.recovery.stopTimer()
 }
 
 // importAll imports the stored chunks one by one. It returns false if some must be retried.
 func (im *Importer) importAll(connCtx context.Context, client *whatsmeow.Client) bool {
 	complete := true
 	for failed := []byte(nil); ; { // each round starts over, so that an answer overtakes the rest of a long import
-		key, announcement, err := im.store.NextChunk(connCtx, failed)
+		key, announcement, err := im.nextChunk(connCtx, failed)
 		if err != nil {
 			return false // the store has logged it
 		}
@@ -260,7 +272,7 @@ func (im *Importer) importAll(connCtx context.Context, client *whatsmeow.Client)
 		if err != nil {
 			im.conn.LogLimiter.Log(im.conn.Log, slog.LevelWarn,
 				"downloading a history chunk failed; retrying", err, "piece", chunk.GetSyncType().String())
-			if im.importsMessages(&chunk) { // importing older messages first could leave a gap
+			if im.importsMessages(&chunk) || im.recovery.reads(&chunk) { // importing older messages first could leave a gap
 				return false
 			}
 			complete = false
@@ -269,30 +281,47 @@ func (im *Importer) importAll(connCtx context.Context, client *whatsmeow.Client)
 	}
 }
 
-// finishChunk imports a chunk, as far as that is possible, and marks it as done. After an error, it must be retried.
-func (im *Importer) finishChunk(connCtx context.Context, client *whatsmeow.Client, key []byte, chunk *waE2E.HistorySyncNotification) error {
-	var progress *account.HistoryImport
-	if im.importsMessages(chunk) {
-		before, err := im.beginChunk(connCtx, chunk)
-		if err != nil {
-			return err
-		}
-		progress = &before
-	}
+// importedChunk is a chunk that has been read, but isn't marked as done.
+type importedChunk struct {
+	key               []byte
+	announcement      *waE2E.HistorySyncNotification
+	imported, skipped int // what it adds to the progress
+	isLost            bool
+	hasMissed         bool // the recovery must read it again
+	recovered         int
+}
 
-	err := im.importChunk(connCtx, client, chunk, progress)
+// finishChunk imports a chunk, as far as that is possible, and marks it as done or passes it to the recovery. After an error, it must be
+// retried.
+func (im *Importer) finishChunk(connCtx context.Context, client *whatsmeow.Client, key []byte, chunk *waE2E.HistorySyncNotification) error {
+	c := &importedChunk{key: key, announcement: chunk}
+	err := im.importChunk(connCtx, client, c)
 	if connCtx.Err() != nil || err != nil && !isPermanent(err) {
 		return cmp.Or(connCtx.Err(), err)
 	}
 	if err != nil {
+		c.isLost = true
 		im.conn.Log.Warn("importing a history chunk failed; skipping the rest of it", "piece", chunk.GetSyncType().String(), "err", err)
 	}
 
-	if progress == nil {
-		return im.store.MarkChunkDone(connCtx, key)
+	if im.recovery.reads(chunk) {
+		return im.hold(connCtx, client, c)
 	}
-	progress.HasLostChunk = progress.HasLostChunk || err != nil
-	return im.storeProgress(connCtx, afterChunk(*progress, chunk, im.isFull(), time.Now()), key)
+	return im.markDone(connCtx, client, c)
+}
+
+// markDone adds a chunk to the progress, and deletes its announcement and then its file.
+func (im *Importer) markDone(ctx context.Context, client *whatsmeow.Client, c *importedChunk) (err error) {
+	if im.importsMessages(c.announcement) {
+		err = im.endChunk(ctx, c)
+	} else {
+		err = im.store.MarkChunkDone(ctx, c.key)
+	}
+
+	if err == nil {
+		im.deleteFile(ctx, client, c.announcement)
+	}
+	return err
 }
 
 // errUnreadable means that a chunk was downloaded but can't be read to its end. A retry wouldn't help.
@@ -301,8 +330,35 @@ var errUnreadable = errors.New("history chunk is unreadable")
 func isPermanent(err error) bool { return errors.Is(err, errUnreadable) || errors.Is(err, ErrGone) }
 
 // importChunk downloads a chunk and stores its content.
-func (im *Importer) importChunk(
-	connCtx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification, progress *account.HistoryImport,
+func (im *Importer) importChunk(connCtx context.Context, client *whatsmeow.Client, c *importedChunk) (err error) {
+	chunk := c.announcement
+	var progress *account.HistoryImport
+	if im.importsMessages(chunk) {
+		before, err := im.beginChunk(connCtx, chunk)
+		if err != nil {
+			return err
+		}
+		for _, held := range im.recovery.held {
+			before.Imported += held.imported
+		}
+		progress = &before
+	}
+
+	var expected *answer
+	if chunk.GetSyncType() == waE2E.HistorySyncType_ON_DEMAND {
+		if expected, err = im.requester.expect(connCtx, chunk.GetPeerDataRequestSessionID()); expected == nil {
+			return err
+		}
+	}
+
+	return im.withContent(connCtx, client, chunk, func(ctx context.Context, in io.Reader) error {
+		return im.readChunk(ctx, client, c, expected, in, progress)
+	})
+}
+
+// withContent downloads a chunk and passes it to read, within the node's limits.
+func (im *Importer) withContent(
+	connCtx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification, read func(context.Context, io.Reader) error,
 ) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -310,12 +366,7 @@ func (im *Importer) importChunk(
 			err = fmt.Errorf("%w: panic: %v\n%s", errUnreadable, r, debug.Stack())
 		}
 	}()
-	var expected *answer
-	if chunk.GetSyncType() == waE2E.HistorySyncType_ON_DEMAND {
-		if expected, err = im.requester.expect(connCtx, chunk.GetPeerDataRequestSessionID()); expected == nil {
-			return err
-		}
-	}
+
 	inline := chunk.GetInitialHistBootstrapInlinePayload()
 	holder := fair.Holder{Account: int64(im.conn.Hold.Cliente())}
 	if inline == nil {
@@ -339,13 +390,5 @@ func (im *Importer) importChunk(
 		return err
 	}
 	defer im.shared.parses.Release(holder, 1)
-	return im.readChunk(ctx, client, chunk, expected, in, progress)
-}
-
-func (im *Importer) download(ctx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification) (io.ReadCloser, error) {
-	media, err := conn.MediaHosts(ctx, client, false)
-	if err != nil {
-		return nil, err
-	}
-	return Download(ctx, im.conn.HTTP, media.Hosts, chunk, im.shared.dir)
+	return read(ctx, in)
 }

@@ -24,6 +24,19 @@ func (im *Importer) beginChunk(ctx context.Context, chunk *waE2E.HistorySyncNoti
 	return p, im.storeProgress(ctx, p, nil)
 }
 
+// endChunk adds a chunk with messages to the progress, and marks it as done.
+func (im *Importer) endChunk(ctx context.Context, c *importedChunk) error {
+	p, err := im.store.Progress(ctx)
+	if err != nil {
+		return err
+	}
+
+	p.Imported += c.imported + c.recovered
+	p.Skipped += c.skipped
+	p.HasLostChunk = p.HasLostChunk || c.isLost
+	return im.storeProgress(ctx, afterChunk(p, c.announcement, im.isFull(), time.Now()), c.key)
+}
+
 // afterChunk returns the progress once a chunk is imported. isFull reports whether the account has asked for the full history.
 func afterChunk(p account.HistoryImport, chunk *waE2E.HistorySyncNotification, isFull bool, now time.Time) account.HistoryImport {
 	endsRecent := chunk.GetProgress() == 100 && chunk.GetSyncType() == waE2E.HistorySyncType_RECENT

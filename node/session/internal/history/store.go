@@ -29,11 +29,10 @@ const (
 
 // readChunk stores what whatsmeow and later sends need from a chunk: people's LIDs and names, their privacy tokens, the
 // salt from which whatsmeow derives missing tokens, the timers of chats, and message secrets. Messages become events
-// only if the account's settings ask for it, or if the chunk answers a request. expected is nil for other chunks. readChunk counts the
-// messages that the settings ask for in progress, which is nil if there are none.
+// only if the account's settings ask for it, or if the chunk answers a request. expected is nil for other chunks. progress is nil
+// unless the settings ask for the messages.
 func (im *Importer) readChunk(
-	ctx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification, expected *answer, in io.Reader,
-	progress *account.HistoryImport,
+	ctx context.Context, client *whatsmeow.Client, c *importedChunk, expected *answer, in io.Reader, progress *account.HistoryImport,
 ) error {
 	b := &batch{ctx: ctx, device: client.Store, store: im.store}
 	b.reset()
@@ -80,6 +79,10 @@ func (im *Importer) readChunk(
 	if expected != nil {
 		expected.collect(ctx, client, &visitor, keywords)
 	}
+	if im.recovery.reads(c.announcement) {
+		keywords = im.recovery.keywords
+		im.recovery.scan(ctx, client, c, &visitor)
+	}
 
 	readErr := visitor.Read(ctx, in)
 	if err := b.flush(); err != nil {
@@ -93,7 +96,7 @@ func (im *Importer) readChunk(
 		return im.storeAnswer(ctx, client, expected)
 	}
 	if progress != nil {
-		if err := im.storeOld(ctx, client, chunk, &old, progress); err != nil {
+		if err := im.storeOld(ctx, client, c, &old); err != nil {
 			return err
 		}
 		if err := im.storeChats(ctx, client, states, old.all); err != nil && !errors.Is(err, account.ErrValueRejected) {
@@ -120,24 +123,22 @@ func (im *Importer) importsMessages(chunk *waE2E.HistorySyncNotification) bool {
 
 // storeOld stores those of a chunk's messages that fit, in the order in which they were written. Duplicates are ignored, in case the chunk
 // is imported again.
-func (im *Importer) storeOld(
-	ctx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification, old *messageHeap, progress *account.HistoryImport,
-) error {
+func (im *Importer) storeOld(ctx context.Context, client *whatsmeow.Client, c *importedChunk, old *messageHeap) error {
 	if _, err := im.trimToRoom(ctx, old); err != nil {
 		return err
 	}
-	progress.Skipped += old.added - len(old.all)
+	c.skipped = old.added - len(old.all)
 
 	// Times in history are whole seconds, and the order of storing breaks ties. But a later chunk has the older messages, so each chunk's
 	// times are shifted by less than the previous one's, and by less than the millisecond that callers see.
-	rank, _ := rankOf(chunk)
+	rank, _ := rankOf(c.announcement)
 	shift := time.Duration(math.MaxUint8-rank) * time.Microsecond
 	for _, m := range old.all {
 		m.info.Timestamp = m.info.Timestamp.Add(shift)
 	}
 
 	imported := im.receiver.NewImport(client)
-	imported.IsFull = im.isFull()
+	imported.IsFull = im.isFull() || im.recovery.gap.HasExpiredEvents
 	imported.UnlinkedAt = im.unlinkedAt()
 
 	for m := range old.oldestFirst() {
@@ -146,7 +147,7 @@ func (im *Importer) storeOld(
 			return err
 		}
 		if isShown {
-			progress.Imported++
+			c.imported++
 		}
 	}
 

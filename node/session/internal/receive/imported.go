@@ -29,6 +29,9 @@ type Import struct {
 	IsFull     bool
 	UnlinkedAt time.Time
 
+	// These describe the current message of Missed.
+	isMissed, isUnanswered bool
+
 	batch []account.Incoming
 	bytes int
 }
@@ -63,6 +66,8 @@ func (im *Import) Add(ctx context.Context, m *events.Message, at time.Time) (isS
 	case err != nil:
 		return false, err
 	case known:
+	case im.isMissed && !rc.prepareMissed(ctx, at, event, &p):
+		return false, account.ErrStoreUnavailable
 	case !rc.media.RecordReceived(ctx, &m.Info, &p):
 		return false, account.ErrStoreUnavailable
 	default:
@@ -83,7 +88,8 @@ func (im *Import) Add(ctx context.Context, m *events.Message, at time.Time) (isS
 
 func (im *Import) newPayload(info *types.MessageInfo, people payload.People) payload.Message {
 	p := payload.NewMessage(info, people, true)
-	p.History = true
+	p.History = !im.isUnanswered
+	p.Missed = im.isMissed
 	p.FullHistory = im.IsFull && (im.UnlinkedAt.IsZero() || info.Timestamp.Before(im.UnlinkedAt.Truncate(time.Second)))
 	return p
 }

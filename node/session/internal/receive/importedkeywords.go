@@ -21,7 +21,7 @@ const (
 	maxKeywordField = 128    // length of a keyword's text, message ID or sender
 )
 
-// ImportedKeywords finds the opt-outs in one chunk of history that were written since the account was unlinked. They count even if their
+// ImportedKeywords finds the opt-outs in chunks of history that were written since the account was unlinked. They count even if their
 // messages exceed the limits of the import. They get no reply, and history never removes anyone from the list.
 type ImportedKeywords struct {
 	receiver *Receiver
@@ -33,7 +33,8 @@ type ImportedKeywords struct {
 // importedKeyword is a keyword whose sender's other addresses may come later in the chunk.
 type importedKeyword struct {
 	*optout.Keyword
-	sender types.JID
+	sender    types.JID
+	isApplied bool
 }
 
 // ImportedKeywords returns an empty collection. unlinkedAt is zero if the account was never unlinked, and no keyword counts then.
@@ -58,7 +59,7 @@ func (ik *ImportedKeywords) Add(m *events.Message) {
 	case !ok && len(ik.latest) == maxKeywordChats:
 		ik.skipped++
 	case !ok || k.At.After(other.At):
-		ik.latest[m.Info.Chat] = importedKeyword{k, m.Info.Sender}
+		ik.latest[m.Info.Chat] = importedKeyword{Keyword: k, sender: m.Info.Sender}
 	}
 }
 
@@ -69,7 +70,7 @@ func (ik *ImportedKeywords) Apply(ctx context.Context, client *whatsmeow.Client)
 	}
 
 	for chat, k := range ik.latest {
-		if k.OptOut {
+		if k.OptOut && !k.isApplied {
 			info := types.MessageInfo{MessageSource: types.MessageSource{Chat: chat, Sender: k.sender}}
 			p := payload.NewMessage(&info, addr.People(ctx, client), true)
 			k.Person = p.Person
@@ -77,6 +78,8 @@ func (ik *ImportedKeywords) Apply(ctx context.Context, client *whatsmeow.Client)
 			if err := ik.receiver.applyImportedOptOut(ctx, k.Keyword); err != nil {
 				return err
 			}
+			k.isApplied = true
+			ik.latest[chat] = k
 		}
 	}
 	return nil

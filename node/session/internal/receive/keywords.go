@@ -69,7 +69,8 @@ func (rc *Receiver) lastKeywords(ctx context.Context, jids address.Chat) (optOut
 
 // isLiveMessage reports whether an event is an incoming message or an edit that wasn't imported from the history.
 func isLiveMessage(e account.Event) bool {
-	return (e.Name == account.EventMessage || e.Name == account.EventEdited) && !message.Parse(e).History
+	m := message.Parse(e)
+	return (e.Name == account.EventMessage || e.Name == account.EventEdited) && !m.History && !m.Missed
 }
 
 // confirmOptOut starts sending the reply to an opt-out keyword, if the account has one. It also runs for a redelivery, because the previous

@@ -7,7 +7,7 @@ import {html} from "../lib/preact.js";
 import {href} from "../lib/route.js";
 import {Button, Card, Empty, Facts} from "../lib/ui.js";
 import {ExpectedPhone} from "./expectedphone.js";
-import {HistoryProgress} from "./history.js";
+import {HistoryProgress, LastGap} from "./history.js";
 import {HostedLink} from "./hostedlink.js";
 import {Pairing} from "./pairing.js";
 
@@ -28,6 +28,7 @@ export function Connection({me, cliente, query, account, isMissing, changes, ref
     ${isLinking && me.may("control") && html`<${ExpectedPhone} cliente=${cliente} lastPhone=${account?.last_phone} />`}
     ${isLinking && html`<${Pairing} me=${me} cliente=${cliente} account=${account} refresh=${refresh} />`}
     ${(isLinking || !me.may("read")) && me.may("control") && html`<${HostedLink} cliente=${cliente} />`}
+    ${account && !isLinking && html`<${LastGap} account=${account} />`}
     ${account && !isLinking && html`<${HistoryProgress} account=${account} />`}
     ${account && !isLinking && html`<div class="columns account-cards">
       <${Details} account=${account} />

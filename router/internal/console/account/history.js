@@ -62,3 +62,19 @@ export function HistoryProgress({account}) {
     [t("Last progress"), history.updated_at && formatDateTime(history.updated_at)],
   ]} /><//>`;
 }
+
+/** LastGap says what became of the messages from while the account was unlinked. @param {{account: Account}} props */
+export function LastGap({account}) {
+  const gap = account.last_gap;
+  if (!gap) return null;
+
+  const count = formatCount(gap.messages);
+  const period = t("Unlinked from {from} to {to}.", {from: formatDateTime(gap.from), to: formatDateTime(gap.to)});
+  const result = {
+    recovering: t("Recovering missed messages. Keep WhatsApp open on the phone."),
+    recovered: t("Messages recovered: {count}.", {count}),
+    incomplete: t("Messages recovered: {count}. Check the phone for others.", {count}),
+    skipped: t("Missed messages are only on the phone."),
+  }[gap.state];
+  return html`<p id="last-gap" role="status" class=${gap.state === "incomplete" ? "text-bad" : ""}>${period} ${result}</p>`;
+}

@@ -42,6 +42,7 @@ export default {
   "Pause the bot after you reply, in minutes": "Pausar el bot después de que respondas, en minutos",
   "Proxy": "Proxy",
   "Recent messages": "Mensajes recientes",
+  "Recover missed messages when the same number is linked again": "Recuperar los mensajes perdidos al volver a vincular el mismo número",
   "Reject incoming calls": "Rechazar las llamadas entrantes",
   "Reply to an opt-out": "Respuesta a una baja",
   "Reply to rejected calls": "Respuesta a las llamadas rechazadas",

@@ -72,10 +72,15 @@ export const sections = [{
   Fields: ({settings: s}) => html`
     ${checkbox("keep_active", s.keep_active, t("Go online for five minutes a day"),
       t("This changes “last seen”, and the phone shows no notifications meanwhile."))}
+    ${checkbox("recover_missed", s.recover_missed, t("Recover missed messages when the same number is linked again"))}
     <${Field} label=${t("Allowed number")} optional hint=${t("No other number can be linked. Include the country code.")}>
       ${input("expected_phone", s.expected_phone, {type: "tel"})}
     <//>`,
-  read: data => ({keep_active: data.has("keep_active"), expected_phone: text(data, "expected_phone").trim() || null}),
+  read: data => ({
+    keep_active: data.has("keep_active"),
+    recover_missed: data.has("recover_missed"),
+    expected_phone: text(data, "expected_phone").trim() || null,
+  }),
 }, {
   id: "incoming",
   title: t("Incoming messages and calls"),

@@ -1,0 +1,36 @@
+package session
+
+import (
+	"testing"
+	"time"
+
+	"session-manager/node/account"
+)
+
+func TestGapEndsWhenThePhoneIsSilent(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t)
+	fx.engine.history.Patience = time.Millisecond
+	acct := newFakeAccount(t)
+	acct.settings.Rules = keywordRules
+	acct.last.UnlinkedAt = time.Now().AddDate(0, 0, -10)
+	s := fx.pair(acct)
+	wantGap := func(state account.GapState, messages int) {
+		t.Helper()
+		if g, _ := acct.Gap(t.Context()); g.State != state || g.Messages != messages {
+			t.Errorf("got %+v, want %s with %d messages", g, state, messages)
+		}
+	}
+
+	fx.eventually("the outbox to resume", func() bool { _, ok := s.Online(); return ok })
+	wantGap(account.GapIncomplete, 0)
+
+	fx.shareRecent(100, oldChat(friend, oldText("A", "late", time.Now().AddDate(0, 0, -6))))
+	fx.awaitImport(acct)
+	wantGap(account.GapRecovered, 1)
+
+	fx.shareRecent(100, oldChat(friend, oldText("B", "stop", time.Now().AddDate(0, 0, -8))))
+	fx.awaitImport(acct)
+	wantGap(account.GapIncomplete, 1)
+	fx.wantOptOuts(acct, 1, 1, 0)
+}
