@@ -7150,7 +7150,7 @@ components:
         offline: {type: boolean, description: Whether the message arrived late because the account was offline.}
         history: {type: boolean, description: "`true` if the message was imported from the phone's chat history, at linking or on request."}
         bot_paused_until: {type: string, format: date-time, description: "The end of the pause, if this arrived while the bot was paused."}
-        full_history: {type: boolean, description: "`true` if it was imported at linking, with `history` at `full` or after events expired."}
+        full_history: {type: boolean, description: "`true` if imported at linking, with `history` at `full` or after events expired."}
         missed: {type: boolean, description: "`true` if it was written while the account was unlinked, and recovered from the phone."}
         history_ack: {type: integer, description: "The `ack` of the account's message when it was imported, if it had been delivered."}
         broadcast: {type: boolean, description: "`true` if the phone sent it to a broadcast list. Each recipient's copy has the same `id`."}
@@ -11053,7 +11053,7 @@ components:
         offline: {type: boolean, description: Whether the message arrived late because the account was offline.}
         history: {type: boolean, description: "`true` if the message was imported from the phone's chat history, at linking or on request."}
         bot_paused_until: {type: string, format: date-time, description: "The end of the pause, if this arrived while the bot was paused."}
-        full_history: {type: boolean, description: "`true` if it was imported at linking, with `history` at `full` or after events expired."}
+        full_history: {type: boolean, description: "`true` if imported at linking, with `history` at `full` or after events expired."}
         missed: {type: boolean, description: "`true` if it was written while the account was unlinked, and recovered from the phone."}
         history_ack: {type: integer, description: "The `ack` of the account's message when it was imported, if it had been delivered."}
         broadcast: {type: boolean, description: "`true` if the phone sent it to a broadcast list. Each recipient's copy has the same `id`."}

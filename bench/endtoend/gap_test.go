@@ -96,7 +96,7 @@ func gapText(text string, fromMe bool, at time.Time) *waHistorySync.HistorySyncM
 func TestGapOfAStoppedAccountIsRecovered(t *testing.T) {
 	testbin.Full(t)
 	t.Parallel()
-	options := cluster.Options{Nodes: 1, Embedded: true, Store: cluster.SQLite, NodeArgs: []string{"--webhook-allow-private"}}
+	options := cluster.Options{Nodes: 2, Store: cluster.SQLite, NodeArgs: []string{"--webhook-allow-private"}}
 	f := startClusterWith(t, 1, options, "").withOutbox().withGaps()
 	table := f.hear(f.ana, "table for 2")
 	card := f.hear(f.ana, "my card")
@@ -123,7 +123,7 @@ func TestGapOfAStoppedAccountIsRecovered(t *testing.T) {
 	f.waitGap("recovered", 5)
 	f.waitChoice(choice, question, "b")
 	f.must(f.WaitShownOnce(waitCtx(t), f.ana, "Noted"))
-	f.waitBody(f.c, "/chats/"+f.ana+"/messages", "table for 6", `"revoked":true`)
+	f.waitBody(f.c, "/chats/"+f.ana+"/messages", "table for 6", `"revoked":{`)
 	f.wantImported("Tomorrow [missed]", "a [missed]", "b [missed]", "c [missed]", "d [missed]")
 	if edits := f.eventsSoFar("message.edited"); len(edits) != 1 {
 		t.Errorf("got the edits %v, want one", edits)

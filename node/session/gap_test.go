@@ -17,20 +17,19 @@ func TestGapEndsWhenThePhoneIsSilent(t *testing.T) {
 	s := fx.pair(acct)
 	wantGap := func(state account.GapState, messages int) {
 		t.Helper()
-		if g, _ := acct.Gap(t.Context()); g.State != state || g.Messages != messages {
-			t.Errorf("got %+v, want %s with %d messages", g, state, messages)
-		}
+		fx.eventually("the gap to be "+string(state), func() bool {
+			g, _ := acct.Gap(t.Context())
+			return g.State == state && g.Messages == messages
+		})
 	}
 
 	fx.eventually("the outbox to resume", func() bool { _, ok := s.Online(); return ok })
 	wantGap(account.GapIncomplete, 0)
 
 	fx.shareRecent(100, oldChat(friend, oldText("A", "late", time.Now().AddDate(0, 0, -6))))
-	fx.awaitImport(acct)
 	wantGap(account.GapRecovered, 1)
 
 	fx.shareRecent(100, oldChat(friend, oldText("B", "stop", time.Now().AddDate(0, 0, -8))))
-	fx.awaitImport(acct)
 	wantGap(account.GapIncomplete, 1)
 	fx.wantOptOuts(acct, 1, 1, 0)
 }

@@ -81,7 +81,7 @@ func TestQuestionsSurviveATakeover(t *testing.T) {
 					t.Errorf("pruned %d recent questions, want 0: %v", n, err)
 				}
 				_, err := s.Pruner.PruneTable(ctx, "questions", -time.Hour, 10)
-				next.Questions.Clear() // drop the cache, as a restart would
+				storetest.Must(t, next.Questions.Restore(nil)) // drop the cache, as a restart would
 				return err
 			},
 		} {

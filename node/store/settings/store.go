@@ -42,8 +42,8 @@ func read(ctx context.Context, db *database.Client, sealer *seal.Sealer, c owner
 
 // readRow returns the settings that have their own columns, and the JSON of the others.
 func readRow(ctx context.Context, db *database.Client, c ownership.Cliente) (columns account.Settings, text string, err error) {
-	err = db.QueryRow(ctx, "SELECT settings, label, no_recover_missed, has_opt_outs, has_bot_pauses FROM settings WHERE cliente = $1", int64(c)).
-		Scan(&text, &columns.Label, &columns.NoRecoverMissed, &columns.HasOptOuts, &columns.HasBotPauses)
+	const query = "SELECT settings, label, no_recover_missed, has_opt_outs, has_bot_pauses FROM settings WHERE cliente = $1"
+	err = db.QueryRow(ctx, query, int64(c)).Scan(&text, &columns.Label, &columns.NoRecoverMissed, &columns.HasOptOuts, &columns.HasBotPauses)
 	return columns, text, err
 }
 
