@@ -26,3 +26,10 @@ func TestWhichWebhooksGetImportedMessages(t *testing.T) {
 		}
 	}
 }
+
+func TestBotGetsNoEditThatWasAnsweredOnThePhone(t *testing.T) {
+	h := hook{Webhook: account.Webhook{Burst: account.Burst{QuietSeconds: 3, MaxSeconds: 20}}}
+	if !h.ignores(&account.Event{Name: account.EventEdited, Payload: []byte(`{"history":true,"missed":true}`)}) {
+		t.Error("the bot gets the edit")
+	}
+}

@@ -79,7 +79,9 @@ func (h *hook) skipsImported(e *account.Event, s *subject) bool {
 	if h.History != nil {
 		return !*h.History
 	}
-	return s.FullHistory || h.collects(e) || h.Format == account.FormatChatwoot && !s.Missed
+
+	asksBot := h.collects(e) || h.Burst.IsSet() && e.Name == account.EventEdited
+	return s.FullHistory || asksBot || h.Format == account.FormatChatwoot && !s.Missed
 }
 
 // collects reports whether the webhook gets events like this one in bursts.
