@@ -94,14 +94,16 @@ func (acct *fakeAccount) PutImported(ctx context.Context, list []account.Incomin
 	return nil
 }
 
-func (acct *fakeAccount) PutNames(_ context.Context, names map[types.JID]string) error {
+func (*fakeAccount) IsErased(context.Context, time.Time, []byte) (bool, error) { return false, nil }
+
+func (acct *fakeAccount) PutNames(_ context.Context, names map[types.JID]string) (map[types.JID]string, error) {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	if acct.names == nil {
 		acct.names = map[types.JID]string{}
 	}
 	maps.Copy(acct.names, names)
-	return nil
+	return nil, nil
 }
 
 // messagesIn returns the messages of a chat, oldest first. Their positions are the times of their events.

@@ -31,7 +31,7 @@ func importPerson(ctx context.Context, a *store.Account, device *wastore.Device,
 	return errors.Join(
 		a.Timers.PutTimer(ctx, p.PN.String(), account.ChatTimer{Seconds: 86400, SetAt: at}),
 		a.History.PutPairs(ctx, []wastore.LIDMapping{{LID: p.LID, PN: p.PN}}),
-		a.History.PutNames(ctx, map[types.JID]string{p.PN: "name", p.LID: "name"}),
+		storetest.ErrorOf(a.History.PutNames(ctx, map[types.JID]string{p.PN: "name", p.LID: "name"})),
 		device.MsgSecrets.PutMessageSecrets(ctx, []wastore.MessageSecretInsert{{Chat: p.LID, Sender: p.LID, ID: id, Secret: []byte("key")}}),
 		device.Contacts.PutAllContactNames(ctx, []wastore.ContactEntry{{JID: p.PN, FullName: "saved for " + id}}),
 		device.ChatSettings.PutPinned(ctx, p.PN, true),

@@ -216,8 +216,10 @@ func accountWrites(a *store.Account, device *wastore.Device) map[string]func(ctx
 				account.Send{Key: "late item", MessageID: "I", Annotations: account.Annotations{OutboxID: seededItem}})
 			return err
 		},
-		"PutNames": func(ctx context.Context) error { return a.History.PutNames(ctx, map[types.JID]string{them: "late"}) },
-		"Put":      func(ctx context.Context) error { return a.Log.Put(ctx, "late", time.Now(), []byte("{}")) },
+		"PutNames": func(ctx context.Context) error {
+			return storetest.ErrorOf(a.History.PutNames(ctx, map[types.JID]string{them: "late"}))
+		},
+		"Put": func(ctx context.Context) error { return a.Log.Put(ctx, "late", time.Now(), []byte("{}")) },
 		"Sending an event": func(ctx context.Context) error {
 			_, err := storetest.Reserve(ctx, a, s, account.Send{Key: "late event", MessageID: "E", Event: "{}"})
 			return err

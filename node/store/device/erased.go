@@ -47,6 +47,12 @@ func (h *History) PutPairs(ctx context.Context, pairs []wastore.LIDMapping) erro
 	return s.lids.PutManyLIDMappings(ctx, kept)
 }
 
+// IsErased reports whether an erasure makes PutImported skip the event with this time and payload.
+func (ib *Inbox) IsErased(ctx context.Context, at time.Time, payload []byte) (bool, error) {
+	erasedJID, err := ib.container.parts.Marks.Redact(ctx, &account.Incoming{Timestamp: at, JSON: payload})
+	return erasedJID != "", err
+}
+
 // applyErasures returns what erasures leave of imported events. It stores the pairs of erased people who have new messages among them.
 func (ib *Inbox) applyErasures(ctx context.Context, list []account.Incoming) (kept []account.Incoming, _ error) {
 	var jids []string

@@ -37,27 +37,32 @@ type History struct {
 	unlinking atomic.Pointer[account.Unlinking]
 }
 
-// PutNames stores push names by JID. It skips those of erased people, and names that the database rejects.
-func (h *History) PutNames(ctx context.Context, names map[types.JID]string) error {
+// PutNames stores push names by JID. It skips those of erased people, which it returns, and names that the database rejects.
+func (h *History) PutNames(ctx context.Context, names map[types.JID]string) (skipped map[types.JID]string, err error) {
 	s, err := h.container.currentStores()
 	if err != nil {
-		return err
+		return nil, err
 	}
 
 	defer s.marks.BeginWrite()()
 	people := slices.SortedFunc(maps.Keys(names), compareJIDs)
 	people, err = erased.WithoutAbsent(ctx, s.marks, people, func(jid types.JID) []string { return plainJIDs(jid) })
 	if err != nil {
-		return err
+		return nil, err
 	}
 
 	for batch := range slices.Chunk(people, contacts.WriteBatchSize) {
 		err := database.PutSkippingRejected(batch, func(batch []types.JID) error { return s.contacts.putNames(ctx, batch, names) })
 		if err != nil {
-			return err
+			return nil, err
 		}
 	}
-	return nil
+
+	skipped = maps.Clone(names)
+	for _, jid := range people {
+		delete(skipped, jid)
+	}
+	return skipped, nil
 }
 
 // HasAddressBook reports whether there are contacts with a name from the phone's address book.

@@ -19,7 +19,8 @@ func sessionStore(shared *store.Store, a *store.Account, meter *usage.Meter) ses
 		*eventlog.Questions
 		*eventlog.Log
 		*device.Inbox
-	}{a.Messages, a.Files, a.Sends, a.Questions, a.Log, a.Inbox}
+		*device.History
+	}{a.Messages, a.Files, a.Sends, a.Questions, a.Log, a.Inbox, a.History}
 	lifecycle := &struct {
 		*device.Container
 		*purge.Account

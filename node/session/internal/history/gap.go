@@ -222,6 +222,7 @@ func (r *recovery) storeMissed(ctx context.Context, client *whatsmeow.Client, c 
 	}).Read(ctx, in)
 	r.gap.HasLoss = r.gap.HasLoss || wanted.added > len(wanted.all)
 
+	var secrets []wastore.MessageSecretInsert // the first reading skips those of an erased person who has written again
 	c.recovered = 0
 	for m := range wanted.oldestFirst() {
 		isRecovered, err := r.missed.Store(ctx, m)
@@ -231,6 +232,12 @@ func (r *recovery) storeMissed(ctx context.Context, client *whatsmeow.Client, c 
 		if isRecovered {
 			c.recovered++
 		}
+		if secret := m.SourceWebMsg.GetMessageSecret(); isRecovered && len(secret) > 0 && len(secret) <= maxToken {
+			secrets = append(secrets, wastore.MessageSecretInsert{Chat: m.Info.Chat, Sender: m.Info.Sender, ID: m.Info.ID, Secret: secret})
+		}
+	}
+	if err := client.Store.MsgSecrets.PutMessageSecrets(ctx, secrets); err != nil {
+		return err
 	}
 
 	if readErr != nil {

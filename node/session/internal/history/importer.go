@@ -51,8 +51,8 @@ type Store interface {
 	// Gap returns the gap that the current link has ended, which is zero if there is none.
 	Gap(ctx context.Context) (account.Gap, error)
 	PutGap(ctx context.Context, g account.Gap) error
-	// PutNames stores the names that people have chosen for themselves.
-	PutNames(ctx context.Context, names map[types.JID]string) error
+	// PutNames stores the names that people have chosen for themselves, except for those of erased people, which it returns.
+	PutNames(ctx context.Context, names map[types.JID]string) (skipped map[types.JID]string, err error)
 }
 
 // Shared holds what the imports of all accounts of a node share.

@@ -34,7 +34,7 @@ const (
 func (im *Importer) readChunk(
 	ctx context.Context, client *whatsmeow.Client, c *importedChunk, expected *answer, in io.Reader, progress *account.HistoryImport,
 ) error {
-	b := &batch{ctx: ctx, device: client.Store, store: im.store}
+	b := &batch{ctx: ctx, device: client.Store, store: im.store, skippedNames: im.recovery.missed.SkippedNames}
 	b.reset()
 	visitor := Visitor{
 		Own:   client.Store.GetJID().ToNonAD(),
@@ -166,6 +166,8 @@ type batch struct {
 	names   map[types.JID]string
 	tokens  map[types.JID]wastore.PrivacyToken
 	secrets []wastore.MessageSecretInsert
+
+	skippedNames map[types.JID]string // receives the names of erased people
 }
 
 func (b *batch) reset() {
@@ -189,9 +191,11 @@ func (b *batch) flush() error {
 		}
 	}
 	if len(b.names) > 0 {
-		if err := b.store.PutNames(b.ctx, b.names); err != nil {
+		skipped, err := b.store.PutNames(b.ctx, b.names)
+		if err != nil {
 			return err
 		}
+		maps.Copy(b.skippedNames, skipped)
 	}
 	if len(b.tokens) > 0 {
 		if err := b.device.PrivacyTokens.PutPrivacyTokens(b.ctx, slices.Collect(maps.Values(b.tokens))...); err != nil {

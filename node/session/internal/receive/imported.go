@@ -60,6 +60,9 @@ func (im *Import) Add(ctx context.Context, m *events.Message, at time.Time) (isS
 	if event == "" {
 		return false, nil
 	}
+	if isErased, err := rc.store.IsErased(ctx, at, p.JSON()); err != nil || isErased {
+		return false, err
+	}
 	p.ReadImportedTimer(m.SourceWebMsg)
 
 	switch known, err := rc.hasOtherIdentity(ctx, people, &m.Info); {

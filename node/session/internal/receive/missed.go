@@ -22,6 +22,9 @@ type Missed struct {
 	client   *whatsmeow.Client
 	gap      account.Gap
 	answers  map[types.JID]phoneAnswer // by chat
+
+	// SkippedNames has the push names of erased people. One is stored only if its person has written again.
+	SkippedNames map[types.JID]string
 }
 
 // phoneAnswer is the last message that was written on the phone in a chat.
@@ -32,7 +35,7 @@ type phoneAnswer struct {
 
 // NewMissed returns the Missed of a gap.
 func (rc *Receiver) NewMissed(client *whatsmeow.Client, gap account.Gap) *Missed {
-	return &Missed{receiver: rc, client: client, gap: gap, answers: make(map[types.JID]phoneAnswer)}
+	return &Missed{receiver: rc, client: client, gap: gap, answers: make(map[types.JID]phoneAnswer), SkippedNames: make(map[types.JID]string)}
 }
 
 // Wants reports whether a message was written in the gap, or may have been changed in it.
@@ -86,17 +89,21 @@ func (ms *Missed) Store(ctx context.Context, m *events.Message) (isRecovered boo
 	if info.PushName == "" {
 		info.PushName = ms.nameOf(ctx, sender)
 	}
-	answeredAt := ms.answers[info.Chat].at
-	isUnanswered := info.Timestamp.After(answeredAt) || info.Timestamp.Equal(answeredAt) && !info.IsFromMe
-	if isRecovered, err = ms.put(ctx, m, isUnanswered); err != nil {
+	isUnanswered := ms.isUnanswered(info)
+	if isRecovered, err = ms.put(ctx, m, isUnanswered); err != nil || !isRecovered {
 		return false, err
 	}
 
 	rc.subjects.MessageStored(info.Chat)
-	if isRecovered && isUnanswered {
+	if isUnanswered {
 		rc.markRead(ctx, ms.client, info)
 	}
-	return isRecovered, nil
+	return true, ms.putSkippedName(ctx, sender)
+}
+
+func (ms *Missed) isUnanswered(info *types.MessageInfo) bool {
+	answeredAt := ms.answers[info.Chat].at
+	return info.Timestamp.After(answeredAt) || info.Timestamp.Equal(answeredAt) && !info.IsFromMe
 }
 
 // put commits a single message, because the meaning of the next one may depend on it.
@@ -118,8 +125,23 @@ func (ms *Missed) nameOf(ctx context.Context, addresses []string) string {
 		if contact, err := ms.client.Store.Contacts.GetContact(ctx, jid); err == nil && contact.PushName != "" {
 			return contact.PushName
 		}
+		if name := ms.SkippedNames[jid]; name != "" {
+			return name
+		}
 	}
 	return ""
+}
+
+// putSkippedName stores the name of the person with these addresses, if SkippedNames has it.
+func (ms *Missed) putSkippedName(ctx context.Context, addresses []string) error {
+	for _, address := range addresses {
+		jid, _ := types.ParseJID(address)
+		if name := ms.SkippedNames[jid]; name != "" {
+			_, err := ms.receiver.store.PutNames(ctx, map[types.JID]string{jid: name})
+			return err
+		}
+	}
+	return nil
 }
 
 // prepareMissed does what precedes the storing of a live message, except for its keyword: see ImportedKeywords. It returns false if the

@@ -4,12 +4,15 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"regexp"
+	"slices"
 	"time"
 
 	"go.mau.fi/util/ptr"
 	"go.mau.fi/whatsmeow/proto/waCommon"
 	"go.mau.fi/whatsmeow/proto/waE2E"
 	"go.mau.fi/whatsmeow/proto/waWeb"
+	"go.mau.fi/whatsmeow/types"
 	"go.mau.fi/whatsmeow/types/events"
 
 	"session-manager/node/account"
@@ -43,7 +46,8 @@ func (ms *Missed) mayHaveChanged(m *events.Message) bool {
 // storeChange stores the edit or deletion that turns a stored message into the phone's copy m, if they differ.
 func (ms *Missed) storeChange(ctx context.Context, m *events.Message, stored *message.Stored) error {
 	rc := ms.receiver
-	p := payload.NewMessage(&m.Info, addr.People(ctx, ms.client), true)
+	people := addr.People(ctx, ms.client)
+	p := payload.NewMessage(&m.Info, people, true)
 	state, err := rc.readState(ctx, stored, &p)
 	if err != nil || state.IsDeleted() {
 		return err
@@ -61,7 +65,8 @@ func (ms *Missed) storeChange(ctx context.Context, m *events.Message, stored *me
 		return nil
 	}
 	p.Describe(m.Message, nil)
-	if ptr.Val(p.Text) == ptr.Val(state.Content.Text) && ptr.Val(p.Caption) == ptr.Val(state.Content.Caption) {
+	isPlaceholder := p.Text == nil && p.Type != stored.Type
+	if isPlaceholder || isSameText(people, state.Content.Text, p.Text) && isSameText(people, state.Content.Caption, p.Caption) {
 		return nil
 	}
 
@@ -72,8 +77,26 @@ func (ms *Missed) storeChange(ctx context.Context, m *events.Message, stored *me
 			return err
 		}
 	}
-	_, err = ms.put(ctx, edit, true)
+	_, err = ms.put(ctx, edit, ms.isUnanswered(&edit.Info))
 	return err
+}
+
+// erasedAddress is what an erasure leaves of a phone number or a LID in a text.
+const erasedAddress = "…"
+
+var addressInText = regexp.MustCompile(`[0-9]{5,}|` + erasedAddress)
+
+// isSameText reports whether two texts are equal, except where the stored one has an erased address, or a LID whose number was unknown.
+func isSameText(people payload.People, stored, onPhone *string) bool {
+	before := ptr.Val(stored)
+	after := ptr.Val(onPhone)
+	if !slices.Equal(addressInText.Split(before, -1), addressInText.Split(after, -1)) {
+		return false
+	}
+
+	return slices.EqualFunc(addressInText.FindAllString(before, -1), addressInText.FindAllString(after, -1), func(a, b string) bool {
+		return a == b || a == erasedAddress || people.Same(types.NewJID(a, types.HiddenUserServer), types.NewJID(b, types.DefaultUserServer))
+	})
 }
 
 // newChange returns a change to m as its author would have sent it. Its own ID and time are unknown, so it gets an ID that every attempt

@@ -31,6 +31,10 @@ type Store interface {
 	PutIncoming(ctx context.Context, in account.Incoming) error
 	// PutImported stores events from the phone's history in one commit. It skips duplicates and rejected events.
 	PutImported(ctx context.Context, list []account.Incoming) error
+	// IsErased reports whether an erasure makes PutImported skip the event with this time and payload.
+	IsErased(ctx context.Context, at time.Time, payload []byte) (bool, error)
+	// PutNames stores push names, except for those of erased people, which it returns.
+	PutNames(ctx context.Context, names map[types.JID]string) (skipped map[types.JID]string, err error)
 	// RecordReceipt queues a receipt for messages that the account has sent. It doesn't block.
 	RecordReceipt(r account.Receipt)
 	// WaitForReceipts returns nil once the queued receipts are stored.
