@@ -86,6 +86,21 @@ func TestOverviewCountsMessagesAndIgnoresACleanShutdown(t *testing.T) {
 	f.waitMissing(survivor)
 }
 
+func TestOverviewOmitsTheMessagesOfADeletedAccount(t *testing.T) {
+	t.Parallel()
+	f := startCluster(t, 1, oneNode(cluster.SQLite)).withOutbox()
+	f.hear(f.ana, "for the former tenant")
+	f.deleteUntilErased(f.c, "/session")
+	f.link(f.addPhone("Another shop"))
+	f.restartAs(currentProgram(t)) // the node writes its counts before it exits
+
+	var o overviewResponse
+	f.call("GET", "/overview", nil, http.StatusOK, &o)
+	if slices.ContainsFunc(o.Messages, func(hour messageCounts) bool { return hour.Received > 0 }) {
+		t.Errorf("got the counts %+v, want none", o.Messages)
+	}
+}
+
 func TestDeadNodeIsMissingUntilItReturns(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()

@@ -59,6 +59,16 @@ func (c *Counters) Add(cliente ownership.Cliente, counts account.MessageCounts) 
 	c.Schedule()
 }
 
+// Forget keeps the pending counts of a deleted account from going to the next account with its ID. They still join the cluster's totals,
+// unless that write fails.
+func (c *Counters) Forget(ctx context.Context, cliente ownership.Cliente) {
+	c.Flush(ctx)
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.pending, cliente)
+}
+
 // write stores the pending counts. After a failure, it keeps the rest for the next write.
 func (c *Counters) write() {
 	c.mu.Lock()

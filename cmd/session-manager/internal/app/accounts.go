@@ -39,7 +39,7 @@ func (b *backend) Stores() router.Stores {
 		Settings: a.store.Settings, Contacts: a.store.Contacts, LIDs: a.store.Contacts, Keys: a.store.Keys, Audit: a.store.Audit,
 		Links: a.store.Links, Revocations: a.store.Keys, BotPauses: a.store.BotPauses, People: a.store.Eraser,
 		Outbox: a.store.Outbox, OptOuts: a.store.OptOuts, Addresses: a.store.Contacts, Batches: a.batches,
-		Erasures: erasures{a.store.Eraser, a.webhooks.Registry, a.search}, Search: a.search,
+		Erasures: erasures{a.store.Eraser, a.webhooks.Registry, a.search, a.store.Counters}, Search: a.search,
 		Archive: a.store.Events, Retention: a.eventsRetention,
 		Overviews: a, Chatwoot: chatwoot.Stores{Bridge: a.bridge, Records: a.store.Bridges, Webhooks: a.webhooks.Registry},
 	}

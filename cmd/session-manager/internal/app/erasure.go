@@ -8,6 +8,7 @@ import (
 	"session-manager/node/events/webhook"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
+	"session-manager/node/store/overview"
 	"session-manager/node/store/purge"
 )
 
@@ -16,11 +17,13 @@ type erasures struct {
 	eraser   *purge.Eraser
 	webhooks *webhook.Registry
 	search   *search.Index
+	counters *overview.Counters
 }
 
 // Resume continues to erase an account that this node has released.
 func (e erasures) Resume(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
 	defer e.webhooks.Invalidate(c)
+	e.counters.Forget(ctx, c)
 	return e.eraser.Resume(ctx, c, t)
 }
 
