@@ -33,8 +33,10 @@ type workingYear struct {
 	status    struct{ State string } // the last session.status
 
 	arrival arrival
-	written int                 // the number of customers' messages during the current transition
+	written int                 // the number of messages written during the current transition
 	queued  map[*customer]offer // the items that were queued during the current transition
+
+	answered string // the last question that was answered on the phone during a gap
 
 	names  map[*customer]string
 	texts  map[*customer][]string // the unique texts that each customer has written

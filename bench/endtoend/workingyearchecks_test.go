@@ -54,9 +54,11 @@ func (y *workingYear) checkReceivers(format func([]string) string) {
 func (y *workingYear) checkWebhooks(format func([]string) string) {
 	for _, e := range y.endpoints {
 		for _, c := range y.customers {
+			// The Cloud API's format can't mark a message as history, so a bot would answer it again.
+			want := slices.DeleteFunc(slices.Clone(c.forWebhooks), func(text string) bool { return e.format == "cloud" && text == y.answered })
 			what := fmt.Sprintf("the %s webhook's new texts from %s", e.format, y.names[c])
-			y.await(what, format(c.forWebhooks), func() string { return format(e.from(c.number)) })
-			e.forget(c.number, len(c.forWebhooks))
+			y.await(what, format(want), func() string { return format(e.from(c.number)) })
+			e.forget(c.number, len(want))
 		}
 	}
 	for _, c := range y.customers {

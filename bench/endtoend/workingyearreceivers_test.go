@@ -54,6 +54,7 @@ func (e *textEndpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (e *textEndpoint) parse(body []byte) (from, text string) {
 	type cloudMessage struct {
 		From string
+		Type string
 		Text struct{ Body string }
 	}
 	var event struct {
@@ -69,6 +70,9 @@ func (e *textEndpoint) parse(body []byte) (from, text string) {
 	}
 	if e.format == "cloud" {
 		m := event.Entry[0].Changes[0].Value.Messages[0]
+		if m.Type == "edit" {
+			return "", ""
+		}
 		return m.From, m.Text.Body
 	}
 

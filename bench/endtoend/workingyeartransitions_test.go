@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"session-manager/bench/emulator/fault"
+	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/node/lib/testwait"
@@ -25,6 +26,7 @@ var yearTransitions = []transition{
 	{"relink", func(y *workingYear) { y.relinkAfter(func() {}) }},
 	{"kill-unlinked", func(y *workingYear) { y.relinkAfter(y.killUnlinked) }},
 	{"erase-unlinked", (*workingYear).eraseUnlinked},
+	{"answer-unlinked", (*workingYear).answerUnlinked},
 	{"new-number", (*workingYear).changeNumber},
 	{"logout", (*workingYear).logOut},
 	{"stop", (*workingYear).stopAndStart},
@@ -63,6 +65,37 @@ func (y *workingYear) eraseUnlinked() {
 
 	y.settle()
 	y.customers[i] = y.newCustomer()
+}
+
+// answerUnlinked has a gap in which a customer edits a stored question and asks another, which the owner answers on the phone.
+func (y *workingYear) answerUnlinked() {
+	c := y.customers[0]
+	y.ask(c)
+	y.checkReceivers(inOrder)
+	y.written = 0
+	y.unlink()
+	y.arrival = arrivesAtRelink
+
+	y.tell("%s edits that question.", y.names[c])
+	edit := phone.SendRequest{To: y.number, ID: c.noReceipt[len(c.noReceipt)-1], Text: y.text("correction")}
+	_, err := y.Emulator.Edit(waitCtx(y.t), c.number, edit)
+	y.must(err)
+	y.texts[c] = append(y.texts[c], edit.Text)
+	c.desk.add("note: " + y.names[c] + " edited a message:\n\n" + edit.Text)
+
+	y.ask(c)
+	y.answered = y.text("question")
+	c.forBot = y.delivered[c].forBot
+	y.inbox(y.number) // waits until the phone has the question
+	for range 4 {     // a reply within 3 s counts as a greeting
+		y.nextSecond()
+	}
+	y.tell("The owner answers on the phone.")
+	y.ownerWrites(c)
+	y.written++
+
+	y.meanwhile(arrivesAtRelink)
+	y.link()
 }
 
 func (y *workingYear) changeNumber() {

@@ -78,7 +78,7 @@ func (h *History) beginGap(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	received, err := receivedUntil(ctx, guard.DB, guard.Hold.Cliente())
+	received, err := receivedUntil(ctx, guard.DB, guard.Hold.Cliente(), u.LinkedAt)
 	if err != nil {
 		return err
 	}
@@ -89,12 +89,19 @@ func (h *History) beginGap(ctx context.Context) error {
 const maxReordering = time.Minute
 
 // receivedUntil returns the time from which a message that the event log lacks counts as missed, or zero if the log doesn't tell. That is
-// shortly before the last incoming message. It never precedes the log's first sign of a link, because an earlier message may have expired.
-func receivedUntil(ctx context.Context, db *database.Client, c ownership.Cliente) (time.Time, error) {
+// shortly before the last incoming message. It follows the log's first sign of a link, because an earlier message may have expired, and
+// also linkedAt, because an earlier one belongs to the previous gap.
+func receivedUntil(ctx context.Context, db *database.Client, c ownership.Cliente, linkedAt time.Time) (time.Time, error) {
 	var firstEvent, lastMessage int64
 	err := db.QueryRow(ctx, `SELECT COALESCE(MIN(created_at), 0), COALESCE(MAX(CASE WHEN event = 'message' THEN happened_at END), 0) FROM (
 			SELECT event, created_at, happened_at FROM events
 			WHERE cliente = $1 AND (event <> 'session.status' OR payload LIKE '%"state":"READY"%') ORDER BY sequence DESC LIMIT 1000
 		) AS latest`, int64(c)).Scan(&firstEvent, &lastMessage)
-	return database.FromMicros(max(firstEvent, lastMessage-maxReordering.Microseconds())), err
+	if err != nil || firstEvent == 0 {
+		return time.Time{}, err
+	}
+
+	// WhatsApp's times are whole seconds, so a message from the same second may be earlier too.
+	earliest := max(firstEvent, database.Micros(linkedAt)) + time.Second.Microseconds()
+	return database.FromMicros(max(earliest, lastMessage-maxReordering.Microseconds())), nil
 }

@@ -72,6 +72,9 @@ func (ms *Missed) Store(ctx context.Context, m *events.Message) (isRecovered boo
 	if err != nil {
 		return false, err
 	}
+	if info.PushName == "" {
+		info.PushName = ms.nameOf(ctx, sender)
+	}
 
 	for _, stored := range message.ParseAll(found) {
 		if stored.FromMe == info.IsFromMe && stored.Entry.Name != account.EventUndecryptable && !stored.Broadcast {
@@ -83,9 +86,6 @@ func (ms *Missed) Store(ctx context.Context, m *events.Message) (isRecovered boo
 		return false, nil
 	}
 
-	if info.PushName == "" {
-		info.PushName = ms.nameOf(ctx, sender)
-	}
 	answeredAt := ms.answers[info.Chat].at
 	isUnanswered := info.Timestamp.After(answeredAt) || info.Timestamp.Equal(answeredAt) && !info.IsFromMe
 	if isRecovered, err = ms.put(ctx, m, isUnanswered); err != nil {
