@@ -123,8 +123,8 @@ func (*fakeOutbox) MayExpire(context.Context, ownership.Cliente, *account.Outbox
 	return false, nil
 }
 
-func (*fakeOutbox) Conditions(_ context.Context, _ ownership.Cliente, isOnline bool) (*account.OutboxConditions, error) {
-	return &account.OutboxConditions{Now: time.Now(), IsOffline: !isOnline}, nil
+func (*fakeOutbox) Conditions(_ context.Context, _ ownership.Cliente, s account.Snapshot) (*account.OutboxConditions, error) {
+	return &account.OutboxConditions{Now: time.Now(), IsOffline: s.State != account.Ready}, nil
 }
 
 func (*fakeOutbox) Summary(context.Context, ownership.Cliente, string, time.Time) (batches.Summary, error) {

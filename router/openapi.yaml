@@ -8417,7 +8417,7 @@ components:
         expires_at: {type: string, format: date-time}
         waiting_for:
           type: [string, "null"]
-          description: Why an unfinished item hasn't been sent yet. `account` means that the account isn't `READY`.
+          description: Why an unfinished item hasn't been sent yet. `account` means that the account isn't `READY`, or is recovering a gap.
           enum: [send_at, account, pace, sending_hours, new_chat_limit, restriction, retry, paused, null]
         message_id: {type: [string, "null"], description: "The message's ID, from the time that the item is `sending`."}
         error:
@@ -10167,6 +10167,8 @@ components:
         The account's state changed. A disconnection is reported only after 10 seconds, so a quick reconnection or failover produces no
         event. If all nodes were shut down, `RECONNECTING` comes together with the `READY` that ends the outage. The start of an outage
         isn't known if the account's node was killed, so it counts from when another node takes over.
+
+        An unlinked account whose QR code expires returns to `DISCONNECTED_LOGOUT` without an event, so that each unlink is reported once.
       allOf:
         - {$ref: "#/components/schemas/EventEnvelope"}
         - type: object

@@ -10,23 +10,26 @@ import (
 )
 
 func (r *Router) outboxConfig() outbox.Config {
-	return outbox.Config{FileGuard: r.cfg.FileGuard, CanSend: r.canSendOutbox, Stores: func() outbox.Stores {
+	return outbox.Config{FileGuard: r.cfg.FileGuard, Snapshot: r.ownerSnapshot, Stores: func() outbox.Stores {
 		s := r.cfg.Stores()
 		return outbox.Stores{Outbox: s.Outbox, Addresses: s.Addresses, OptOuts: s.OptOuts, Settings: s.Settings, Reports: s.Batches}
 	}}
 }
 
-// canSendOutbox reports whether an account is READY. It queries the store only if another node owns the account.
-func (r *Router) canSendOutbox(ctx context.Context, c ownership.Cliente) (bool, error) {
+// ownerSnapshot implements outbox.Config.Snapshot. It queries the store only if another node owns the account.
+func (r *Router) ownerSnapshot(ctx context.Context, c ownership.Cliente) (account.Snapshot, error) {
 	if s, _, ok := r.directory().Running(c); ok {
-		return s.Snapshot().State == account.Ready, nil
+		return s.Snapshot(), nil
 	}
 	at, sessions := r.directory().Locate(c), r.cfg.Sessions()
 	if at.Owner == "" || sessions == nil {
-		return false, nil
+		return account.Snapshot{}, nil
 	}
 	found, _, err := sessions.List(ctx, c-1, 1, func(*api.Account) bool { return true }) // Get would also count the account's queues
-	return len(found) == 1 && found[0].Cliente == c && found[0].State == account.Ready, err
+	if len(found) == 0 || found[0].Cliente != c {
+		return account.Snapshot{}, err
+	}
+	return found[0].Snapshot, err
 }
 
 // wakeOutbox makes an account's owner look at its outbox again.

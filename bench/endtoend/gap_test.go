@@ -142,6 +142,9 @@ func TestGapOutlastsAnUnlinkAndAFailover(t *testing.T) {
 	offer := f.enqueue(textTo(ben, "offer"))
 	f.link(f.own)
 	f.waitGap("recovering", 0)
+	for _, n := range f.Nodes() {
+		f.waitItemVia(n.Client(), offer.ID, "queued account")
+	}
 	f.unlink()
 	f.link(f.own)
 

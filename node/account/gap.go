@@ -16,6 +16,14 @@ const (
 // MaxMissedAge is how long before a link a message may have been written to be recovered.
 const MaxMissedAge = 7 * 24 * time.Hour
 
+// MaxRecoveryWait limits how long the outbox waits for a recovery, and how long a recovery waits for a chunk whose download fails.
+const MaxRecoveryWait = 10 * time.Minute
+
+// WaitsForRecovery reports whether the outbox must wait if a gap is still being recovered, because the gap may have an opt-out.
+func WaitsForRecovery(rules SendingRules, unlinkedAt time.Time, connectedFor time.Duration) bool {
+	return rules.OptOutKeywords != "" && !unlinkedAt.IsZero() && connectedFor <= MaxRecoveryWait
+}
+
 // Gap is the time between an unlink and the next link of the same number. The zero Gap means that there is none.
 type Gap struct {
 	From, To time.Time

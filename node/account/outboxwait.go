@@ -8,7 +8,7 @@ type WaitReason string
 // The reasons to wait.
 const (
 	WaitSendAt       WaitReason = "send_at"
-	WaitAccount      WaitReason = "account" // the account is not READY
+	WaitAccount      WaitReason = "account" // the account is not READY, or is recovering a gap
 	WaitPace         WaitReason = "pace"
 	WaitSendingHours WaitReason = "sending_hours"
 	WaitNewChatLimit WaitReason = "new_chat_limit" // the setting new_chats_per_day
@@ -20,7 +20,7 @@ const (
 // OutboxConditions are the facts about an account that can hold up its outbox.
 type OutboxConditions struct {
 	Now       time.Time
-	IsOffline bool
+	IsOffline bool // see WaitAccount
 	Rules     SendingRules
 	NewChats  int // started within NewChatWindow
 }

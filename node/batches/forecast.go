@@ -47,12 +47,23 @@ func (r *Reader) MayExpire(ctx context.Context, c ownership.Cliente, item *accou
 }
 
 // Conditions returns what holds up an account's outbox now.
-func (r *Reader) Conditions(ctx context.Context, c ownership.Cliente, isOnline bool) (*account.OutboxConditions, error) {
-	conditions := &account.OutboxConditions{Now: time.Now(), IsOffline: !isOnline}
+func (r *Reader) Conditions(ctx context.Context, c ownership.Cliente, s account.Snapshot) (*account.OutboxConditions, error) {
+	conditions := &account.OutboxConditions{Now: time.Now(), IsOffline: s.State != account.Ready}
 	settings, err := r.Settings.Settings(ctx, c)
-	conditions.Rules = settings.Rules
-	if err != nil || settings.Rules.NewChatsPerDay == 0 {
+	if err != nil {
 		return conditions, err
+	}
+	conditions.Rules = settings.Rules
+
+	if !conditions.IsOffline && account.WaitsForRecovery(settings.Rules, s.UnlinkedAt, time.Since(s.ConnectedAt)) {
+		gap, err := r.LastGap(ctx, c)
+		if err != nil {
+			return conditions, err
+		}
+		conditions.IsOffline = gap.State == account.GapRecovering
+	}
+	if settings.Rules.NewChatsPerDay == 0 {
+		return conditions, nil
 	}
 
 	backlog, err := r.Outbox.Backlog(ctx, c, conditions.Now)

@@ -52,6 +52,7 @@ type Reader struct {
 	Log      Log
 	OptOuts  OptOuts
 	Settings Settings
+	LastGap  func(ctx context.Context, c ownership.Cliente) (account.Gap, error)
 	// ParseChat returns the JIDs that a phone number or JID may mean, the likeliest first.
 	ParseChat func(text string) (address.Chat, error)
 }

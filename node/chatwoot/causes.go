@@ -10,7 +10,7 @@ import (
 const causeCanceled = "The message was canceled before it was sent."
 
 var waitCauses = map[account.WaitReason]string{
-	account.WaitAccount:      "the number isn't connected to WhatsApp",
+	account.WaitAccount:      "the number isn't connected to WhatsApp, or is recovering missed messages",
 	account.WaitPace:         "the number sends slowly, to avoid a ban",
 	account.WaitSendingHours: "it is outside the number's sending hours",
 	account.WaitNewChatLimit: "the number has reached its daily limit of new chats",

@@ -72,7 +72,7 @@ type renderer struct {
 	cliente   ownership.Cliente
 	canRead   bool
 	isLimited bool // the key is limited to chats
-	canSend   func(ctx context.Context, c ownership.Cliente) (bool, error)
+	snapshot  func(ctx context.Context, c ownership.Cliente) (account.Snapshot, error)
 	reports   Reports
 
 	conditions *account.OutboxConditions // nil until they have been read
@@ -81,7 +81,7 @@ type renderer struct {
 func (h *handler) newRenderer(req *call.Request, stores Stores) *renderer {
 	return &renderer{
 		cliente: req.Cliente, canRead: req.HasScope(keys.Read), isLimited: req.Chats != nil,
-		canSend: h.CanSend, reports: stores.Reports,
+		snapshot: h.Snapshot, reports: stores.Reports,
 	}
 }
 
@@ -125,9 +125,9 @@ func (r *renderer) waitingFor(ctx context.Context, item *account.OutboxItem) (ac
 	}
 
 	if r.conditions == nil {
-		isOnline, err := r.canSend(ctx, r.cliente)
+		snapshot, err := r.snapshot(ctx, r.cliente)
 		if err == nil {
-			r.conditions, err = r.reports.Conditions(ctx, r.cliente, isOnline)
+			r.conditions, err = r.reports.Conditions(ctx, r.cliente, snapshot)
 		}
 		if err != nil {
 			return "", err

@@ -42,8 +42,10 @@ func (failingReports) MayExpire(context.Context, ownership.Cliente, *account.Out
 }
 
 func TestAcceptedItemIsReturnedEvenIfTheAccountCannotBeRead(t *testing.T) {
-	canSend := func(context.Context, ownership.Cliente) (bool, error) { return false, account.ErrStoreUnavailable }
-	h := handler{Config: Config{CanSend: canSend}, api: &api.Handler{Log: slog.New(slog.DiscardHandler)}}
+	snapshot := func(context.Context, ownership.Cliente) (account.Snapshot, error) {
+		return account.Snapshot{}, account.ErrStoreUnavailable
+	}
+	h := handler{Config: Config{Snapshot: snapshot}, api: &api.Handler{Log: slog.New(slog.DiscardHandler)}}
 	item := account.OutboxItem{ID: "out_1", State: account.OutboxQueued}
 	resp := h.accepted(t.Context(), new(call.Request), Stores{Reports: failingReports{}}, &item, false)
 	if resp.Status != 202 || !strings.Contains(string(resp.Body), `"id":"out_1"`) {

@@ -48,7 +48,7 @@ type Reports interface {
 	Items(ctx context.Context, c ownership.Cliente, f batches.Filter, after string, limit int) (items []batches.Item, next string, err error)
 	Describe(ctx context.Context, c ownership.Cliente, item account.OutboxItem) (batches.Item, error)
 	MayExpire(ctx context.Context, c ownership.Cliente, item *account.OutboxItem) (bool, error)
-	Conditions(ctx context.Context, c ownership.Cliente, isOnline bool) (*account.OutboxConditions, error)
+	Conditions(ctx context.Context, c ownership.Cliente, s account.Snapshot) (*account.OutboxConditions, error)
 	Summary(ctx context.Context, c ownership.Cliente, tag string, since time.Time) (batches.Summary, error)
 	Summaries(ctx context.Context, c ownership.Cliente, cursor string, limit int) (list []batches.Summary, next string, err error)
 }
@@ -74,8 +74,8 @@ type Stores struct {
 type Config struct {
 	Stores    func() Stores
 	FileGuard netguard.Guard // addresses that the URL of a file may have
-	// CanSend reports whether an account is READY on a node that sends the items of its outbox.
-	CanSend func(ctx context.Context, c ownership.Cliente) (bool, error)
+	// Snapshot returns the state of an account's session, or the zero value if the account has no owner.
+	Snapshot func(ctx context.Context, c ownership.Cliente) (account.Snapshot, error)
 }
 
 // maxUploads limits the requests whose uploaded files are inspected and stored concurrently, because each holds its files in memory.

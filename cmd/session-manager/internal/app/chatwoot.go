@@ -60,8 +60,11 @@ func (b bridgedAccounts) WaitOf(ctx context.Context, c ownership.Cliente, id str
 		return "", err
 	}
 
-	s, _, isRunning := b.app.directory.Running(c)
-	conditions, err := b.app.batches.Conditions(ctx, c, isRunning && s.Snapshot().State == account.Ready)
+	var snapshot account.Snapshot
+	if s, _, isRunning := b.app.directory.Running(c); isRunning {
+		snapshot = s.Snapshot()
+	}
+	conditions, err := b.app.batches.Conditions(ctx, c, snapshot)
 	return conditions.WaitOf(&item), err
 }
 

@@ -4,10 +4,12 @@ import (
 	"context"
 	"slices"
 
+	"session-manager/node/account"
 	"session-manager/node/address"
 	"session-manager/node/batches"
 	"session-manager/node/outbox"
 	"session-manager/node/ownership"
+	"session-manager/node/store/device"
 	"session-manager/router/api"
 )
 
@@ -22,6 +24,9 @@ func (a *app) buildOutbox() {
 	})
 	a.batches = &batches.Reader{
 		Outbox: a.store.Outbox, Log: a.eventSource(), OptOuts: a.store.OptOuts, Settings: a.store.Settings, ParseChat: address.Parse,
+		LastGap: func(ctx context.Context, c ownership.Cliente) (account.Gap, error) {
+			return device.ReadGap(ctx, a.store.DB, c)
+		},
 	}
 }
 

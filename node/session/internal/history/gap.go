@@ -24,9 +24,6 @@ import (
 // Chunks arrive newest first, but receivers need the messages of a gap oldest first. So the import of a recent chunk leaves those messages
 // out, and holds the chunk: its announcement and its file stay. After the last chunk, those with missed messages are read again in reverse.
 
-// maxRecoveryWait limits how long the outbox waits for a recovery, and how long the held chunks wait for one whose download fails.
-const maxRecoveryWait = 10 * time.Minute
-
 // recovery is what one connection knows about the gap. The next connection rebuilds it from the stored announcements.
 type recovery struct {
 	connCtx  context.Context
@@ -44,7 +41,7 @@ type recovery struct {
 // DelaysOutbox reports whether the outbox must wait, because the gap may have an opt-out that hasn't been applied.
 func (im *Importer) DelaysOutbox() bool {
 	current := im.conn.Current()
-	if im.conn.Settings().Rules.OptOutKeywords == "" || im.unlinkedAt().IsZero() || time.Since(current.ConnectedAt) > maxRecoveryWait {
+	if !account.WaitsForRecovery(im.conn.Settings().Rules, im.unlinkedAt(), time.Since(current.ConnectedAt)) {
 		return false
 	}
 
@@ -162,7 +159,7 @@ func (im *Importer) watchGap(ctx context.Context, client *whatsmeow.Client, hasR
 
 	patience := im.shared.Patience
 	if !hasReadAll {
-		patience = maxRecoveryWait
+		patience = account.MaxRecoveryWait
 	}
 	if left := patience - time.Since(r.readAt); left > 0 && !r.hasLast {
 		r.timer = time.AfterFunc(left, func() { im.start(true) })

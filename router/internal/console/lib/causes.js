@@ -37,7 +37,7 @@ const waits = {
   send_at: {text: t("Not due yet")},
   pace: {text: t("Waiting for its turn")},
   sending_hours: {text: t("Outside the account's sending hours")},
-  account: {text: t("The account isn't connected"), isHeldUp: true},
+  account: {text: t("The account isn't connected, or is recovering messages"), isHeldUp: true},
   new_chat_limit: {text: t("The daily limit on new chats is reached"), isHeldUp: true},
   restriction: {text: t("WhatsApp is limiting this account"), isHeldUp: true},
   retry: {text: t("Waiting to retry"), isHeldUp: true},

@@ -55,7 +55,7 @@ export default {
   "The account couldn't connect and will retry later. Restart it to retry now.":
     "La cuenta no pudo conectarse y volverá a intentarlo más tarde. Reiníciala para intentarlo ahora.",
   "The account had reached its daily limit on new chats.": "La cuenta había alcanzado su límite diario de chats nuevos.",
-  "The account isn't connected": "La cuenta no está conectada",
+  "The account isn't connected, or is recovering messages": "La cuenta no está conectada o está recuperando mensajes",
   "The account was linked to another number in the meantime.": "Mientras tanto, la cuenta se vinculó a otro número.",
   "The account was sending too fast for WhatsApp.": "La cuenta enviaba demasiado rápido para WhatsApp.",
   "The account wasn't connected.": "La cuenta no estaba conectada.",
