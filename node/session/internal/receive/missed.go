@@ -75,6 +75,9 @@ func (ms *Missed) Store(ctx context.Context, m *events.Message) (isRecovered boo
 	if err != nil {
 		return false, err
 	}
+	if info.PushName == "" {
+		info.PushName = ms.nameOf(ctx, sender)
+	}
 
 	for _, stored := range message.ParseAll(found) {
 		if stored.FromMe == info.IsFromMe && stored.Entry.Name != account.EventUndecryptable && !stored.Broadcast {
@@ -86,9 +89,6 @@ func (ms *Missed) Store(ctx context.Context, m *events.Message) (isRecovered boo
 		return false, nil
 	}
 
-	if info.PushName == "" {
-		info.PushName = ms.nameOf(ctx, sender)
-	}
 	isUnanswered := ms.isUnanswered(info)
 	if isRecovered, err = ms.put(ctx, m, isUnanswered); err != nil || !isRecovered {
 		return false, err
