@@ -92,6 +92,7 @@ var otherMethods = map[string][]string{
 	"NewChats":     {"HasWritten", "NewChats", "HasNewChat"},
 	"Stories":      {"Story", "ReachedContacts"},
 	"Restrictions": {"ChatLimits"},
+	"Inbox":        {"IsErased"},
 	"Container": {"Device", "LastSnapshot", "LastStatus", "NeverLoggedIn", "SharedUntil", "SetLoggingOut", "EvictPerson", "Inbox",
 		"Collections", "History", "Withhold"},
 

@@ -73,7 +73,7 @@ var frequentStatements = map[string]struct{ statement, args string }{
 	"backlog":      {storetest.SQL("admin.backlogSQL"), "'{7,8}'"},
 	"count":        {storetest.SQL("webhooks.countWebhookSQL"), "'wh_1', 7, '{message}', 100"},
 	"count all":    {storetest.SQL("webhooks.countWebhookSQL"), "'wh_1', 0, '{message}', 100"},
-	"behind":       {storetest.SQL("webhooks.measureWebhookSQL"), "'wh_1', 0, 100, 100000000"},
+	"behind":       {storetest.SQL("webhooks.measureWebhookSQL"), "'wh_1', 0, 100000000"},
 	"redrive":      {storetest.SQL("webhooks.redriveSQL"), "'wh_1', 0, 5, 10"},
 	"told pairs":   {storetest.SQL("contacts.disclosedPairsSQL"), "7, '9000001', 50"},
 	"met pairs":    {storetest.SQL("contacts.legacyPairsSQL"), "7, '7', '5490001@s.whatsapp.net', 50"},
