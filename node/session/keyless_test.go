@@ -48,7 +48,8 @@ func TestKeylessRetryKeepsMessageID(t *testing.T) {
 	// The acknowledgement is lost, so the outcome is unknown.
 	fx.emu.SetFault(fault.Fault{Kind: "lose_ack", Number: mine})
 	fx.engine.node.AckTimeout.Set(shortTimeout)
-	if _, err := s.Send(fx.cancelAfter(referee.KindMessage), keyedText(autokey.NewKey(), "lost")); !errors.Is(err, ownership.ErrUnknownOutcome) {
+	interrupted := keyedText(autokey.NewKey(), "lost")
+	if _, err := s.Send(fx.cancelAfter(referee.KindMessage), interrupted); !errors.Is(err, ownership.ErrUnknownOutcome) {
 		t.Fatalf("%v", err)
 	}
 	fx.engine.node.AckTimeout.Set(conn.AckTimeout)

@@ -11,7 +11,8 @@ import (
 
 // Only the author can change a message, except that group admins can revoke it.
 func TestMessagesIncludeTheirChanges(t *testing.T) {
-	l := &fakeLog{acks: map[string]account.Ack{"M2": account.AckDevice}, people: []account.NamedPerson{{Person: address.Person{Phone: "111", LID: "1@lid"}}}}
+	l := &fakeLog{acks: map[string]account.Ack{"M2": account.AckDevice}}
+	l.people = []account.NamedPerson{{Person: address.Person{Phone: "111", LID: "1@lid"}}}
 	l.put("message", from("M1", "", "1@lid", nil))
 	l.put("message.sent", to("M2", "111", "1@lid", nil))
 	l.put("message.sent", to("M3", "111", "1@lid", nil))

@@ -53,9 +53,12 @@ func TestPeopleHidesNumbersKnownToOtherAccounts(t *testing.T) {
 			phones, lids         []string
 			informed, uninformed []account.NamedPerson
 		}{
-			{nil, []string{lid.String(), stranger.LID}, []account.NamedPerson{{Person: address.Person{Phone: pn.User, LID: lid.String()}, Name: "Ana Roja"}, stranger},
+			{nil, []string{lid.String(), stranger.LID},
+				[]account.NamedPerson{{Person: address.Person{Phone: pn.User, LID: lid.String()}, Name: "Ana Roja"}, stranger},
 				[]account.NamedPerson{{Person: address.Person{LID: lid.String()}, Name: "anita", PushName: "anita"}, stranger}},
-			{[]string{pn.User, "12345"}, nil, []account.NamedPerson{{Person: address.Person{Phone: pn.User, LID: lid.String()}, Name: "Ana Roja"}, {Person: address.Person{Phone: "12345"}}},
+			{[]string{pn.User, "12345"}, nil,
+				[]account.NamedPerson{{Person: address.Person{Phone: pn.User, LID: lid.String()}, Name: "Ana Roja"},
+					{Person: address.Person{Phone: "12345"}}},
 				[]account.NamedPerson{{Person: address.Person{Phone: pn.User}}, {Person: address.Person{Phone: "12345"}}}},
 			{nil, nil, []account.NamedPerson{}, []account.NamedPerson{}},
 		} {

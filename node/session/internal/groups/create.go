@@ -78,7 +78,9 @@ func (s *Service) create(ctx context.Context, c *account.CreateGroup, m *members
 }
 
 // sendCreation sends the query that creates the group. key is the one by which WhatsApp recognizes a retry.
-func (s *Service) sendCreation(ctx context.Context, c *account.CreateGroup, key string, people []groupchat.Candidate) (*waBinary.Node, error) {
+func (s *Service) sendCreation(
+	ctx context.Context, c *account.CreateGroup, key string, people []groupchat.Candidate,
+) (*waBinary.Node, error) {
 	if c.IsCommunity {
 		return s.mutateGroups(ctx, types.GroupServerJID, groupchat.CreateCommunityQuery(key, c.GroupSettings))
 	}
