@@ -24,6 +24,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"net/netip"
 	"runtime/debug"
 	"sync"
 	"sync/atomic"
@@ -95,6 +96,8 @@ type Config struct {
 	Log       *slog.Logger
 	AccessLog bool                 // log every request
 	Registry  *prometheus.Registry // receives the router's metrics, and is served at /metrics
+
+	TrustedProxies []netip.Prefix // proxies whose X-Forwarded-For names the caller in logs
 }
 
 // Operator provides information about this node, its cluster and the accounts that exist.
@@ -205,7 +208,8 @@ func New(cfg Config) (*Router, error) {
 	r.edge = edge.New(r.ctx, edge.Config{
 		Actions: r.table, Cloud: r.cloud, Serve: r.serve, Timeout: l.timeout, OnDelivered: r.sendReport, Audit: r.admin.RecordAudit,
 		Observe: r.metrics.served, OnPanic: r.onPanic, Keys: cfg.Keys, DefaultCliente: cfg.DefaultCliente, Origins: cfg.Origins,
-		BaseURL: cfg.PublicURL, RequestIDPrefix: cfg.Incarnation[max(0, len(cfg.Incarnation)-10):] + "-", // the end of a ULID is random
+		TrustedProxies: cfg.TrustedProxies,
+		BaseURL:        cfg.PublicURL, RequestIDPrefix: cfg.Incarnation[max(0, len(cfg.Incarnation)-10):] + "-", // the end of a ULID is random
 		ReadTimeout: l.ReadTimeout, IdleTimeout: l.IdleTimeout, MaxHeader: l.MaxHeader, MaxBody: l.MaxBody,
 		MaxStreamsPerKey: r.maxStreamsPerKey, UploadSlack: l.UploadSlack,
 		Bodies: r.bodies, Operators: r.operators, Tenants: r.tenants, InFlight: r.inFlight, Rates: quota.NewRates(l.Rate),

@@ -15,6 +15,14 @@ import (
 // checkAddresses validates the flags that configure addresses, and rejects those that would expose the node
 // unintentionally.
 func (c *serveCmd) checkAddresses(o *app.Options) error {
+	for _, network := range c.TrustedProxy {
+		prefix, err := netip.ParsePrefix(network)
+		if err != nil {
+			return fmt.Errorf("--trusted-proxy: %q is not a network, such as 10.0.0.0/8 or 127.0.0.1/32", network)
+		}
+		o.TrustedProxies = append(o.TrustedProxies, prefix)
+	}
+
 	for _, host := range c.AllowedHost {
 		if host == "" || strings.ContainsAny(host, "*/:@ ") {
 			return fmt.Errorf("--allowed-host: %q is not a host name", host)

@@ -24,6 +24,7 @@ var serveDocs = map[string]valueDoc{
 	"--admin-key-file":             {"FILE", "File with the admin key, unless --admin-key is set. A missing file gets a random key.", ""},
 	"--public-url":                 {"URL", "Base URL of media.url in events and of the linking page. Without it, they are paths.", ""},
 	"--trusted-listen":             {"HOST:PORT", "Second API address without keys or TLS. Never put it behind a load balancer.", ""},
+	"--trusted-proxy":              {"CIDR,...", "Proxies whose X-Forwarded-For names the caller in logs. It grants no access.", ""},
 	"--allowed-host":               {"NAME,...", "Domain names to accept in the Host header on ports that require no key.", ""},
 	"--cors-origin":                {"ORIGIN,...", "Origins that may call the API from a browser, such as https://app.example.", ""},
 	"--insecure":                   {"", "Allow non-loopback addresses without API keys or a cluster secret.", ""},

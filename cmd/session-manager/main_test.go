@@ -44,6 +44,7 @@ func TestBadConfiguration(t *testing.T) {
 		"--whatsapp-endpoint":       {"--whatsapp-endpoint", "http://x", "--whatsapp-root-key", strings.Repeat("a", 64)},
 		"--whatsapp-version":        {"--whatsapp-version", "1045649367"},
 		"--trusted-listen":          {"--trusted-listen", "nonsense"},
+		"--trusted-proxy":           {"--trusted-proxy", "nonsense"},
 		"all interfaces":            {"--trusted-listen", "0.0.0.0:3002"},
 		":3002 binds all":           {"--trusted-listen", ":3002"},
 		"[::]:3002 binds all":       {"--trusted-listen", "[::]:3002"},

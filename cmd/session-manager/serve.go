@@ -46,6 +46,7 @@ type serveCmd struct {
 	AdminKeyFile            string        `group:"callers" type:"path"`
 	PublicURL               string        `group:"callers" name:"public-url"`
 	TrustedListen           string        `group:"callers"`
+	TrustedProxy            []string      `group:"callers"`
 	AllowedHost             []string      `group:"callers"`
 	CORSOrigin              []string      `group:"callers" name:"cors-origin"`
 	Insecure                bool          `group:"callers"`

@@ -11,6 +11,7 @@ import (
 	"errors"
 	"log/slog"
 	"net"
+	"net/netip"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -49,6 +50,8 @@ type Config struct {
 	Origins         Origins
 	RequestIDPrefix string // prefix of generated request IDs
 
+	TrustedProxies []netip.Prefix // proxies whose X-Forwarded-For names the caller in logs
+
 	ReadTimeout, IdleTimeout time.Duration // for reading a whole request, and for an idle connection
 	MaxHeader, MaxBody       int           // size limits of a request's headers and body
 	MaxFile                  int64         // size limit of an attached file
@@ -81,7 +84,7 @@ type Server struct {
 
 // New returns a server that isn't listening yet. baseCtx must last until the process shuts down.
 func New(baseCtx context.Context, cfg Config) *Server {
-	s := &Server{cfg: cfg, rejections: rejectionLog{log: cfg.Log}}
+	s := &Server{cfg: cfg, rejections: rejectionLog{log: cfg.Log, proxies: cfg.TrustedProxies}}
 	s.requests.New = func() any { return new(call.Request) }
 	s.bodyBuffers.New = func() any { return &bodyBuffer{server: s} }
 	s.public, s.trusted = s.port(baseCtx, cfg.Keys == nil), s.port(baseCtx, true)

@@ -2,6 +2,7 @@ package edge
 
 import (
 	"log/slog"
+	"net/netip"
 	"sync"
 	"time"
 
@@ -12,7 +13,8 @@ import (
 
 // rejectionLog logs requests that failed authentication or authorization, with a rate limit.
 type rejectionLog struct {
-	log *slog.Logger
+	log     *slog.Logger
+	proxies []netip.Prefix
 
 	mu      sync.Mutex // guards the fields below
 	since   time.Time
@@ -41,7 +43,7 @@ func (r *rejectionLog) add(ctx *fasthttp.RequestCtx, req *call.Request, reason s
 	}
 	r.log.Warn("request rejected: "+reason, append([]any{
 		"key", key, "method", string(ctx.Method()), "path", path[:min(len(path), maxLoggedPath)],
-		"from", ctx.RemoteAddr().String(), "request_id", req.RequestID,
+		"from", callerAddress(ctx, r.proxies), "request_id", req.RequestID,
 	}, args...)...)
 }
 

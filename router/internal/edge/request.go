@@ -245,7 +245,7 @@ func (s *Server) audit(ctx *fasthttp.RequestCtx, req *call.Request, resp *call.R
 		path = resp.Location
 	}
 	s.cfg.Audit(req, start, account.AuditEntry{
-		At: time.Now().UTC(), Key: req.KeyName(), From: ctx.RemoteAddr().String(), Method: string(ctx.Method()), Path: path,
+		At: time.Now().UTC(), Key: req.KeyName(), From: callerAddress(ctx, s.cfg.TrustedProxies), Method: string(ctx.Method()), Path: path,
 		Cliente: int64(req.Cliente), Status: resp.Status, RequestID: req.RequestID, AuditDetails: resp.Audit,
 		Chat: lastDigits(cmp.Or(req.Arg("chat"), req.Arg("to"))), Tag: loggedTag(req.Arg("tag")),
 	})

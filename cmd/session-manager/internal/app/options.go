@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"time"
@@ -64,6 +65,8 @@ type Options struct {
 	PublicURL    string   // base of links in events and of the linking page; if empty, they are paths
 	AllowedHosts []string // host names allowed on ports without keys, besides IP addresses and dotless names
 	CORSOrigins  []string // origins that browsers may call from
+
+	TrustedProxies []netip.Prefix // proxies whose X-Forwarded-For names the caller in logs
 
 	APIKeys *keys.File // keys required at Listen; optional
 

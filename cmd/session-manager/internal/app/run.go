@@ -111,7 +111,8 @@ func Run(ctx context.Context, o Options) (err error) {
 		Node: o.Name, Incarnation: process.Incarnation, Version: o.Version, Operator: b, Placement: b,
 		Sessions: b.Sessions, Stores: b.Stores, Webhooks: b.Webhooks, Events: b.Events, Files: b,
 		Peers: peerAuth, PeerTLS: o.peerClientTLS(), Keys: apiKeys, Origins: o.origins(), Guard: o.addressGuard(o.PrivateProxies),
-		Log: o.Log, AccessLog: o.AccessLog, Registry: registry,
+		TrustedProxies: o.TrustedProxies,
+		Log:            o.Log, AccessLog: o.AccessLog, Registry: registry,
 		Limits: router.Limits{
 			MaxPeerConns: fds.peers, StartWait: o.Timing.Failover(), Rate: o.RateLimit, MaxFile: o.Media.MaxSize, IdleTimeout: o.IdleTimeout},
 		Spool:            mediaSpool,
