@@ -2,7 +2,7 @@
 #   docker compose run --rm secrets                        run once to generate deploy/secrets
 #   docker compose up                                      connect to the real WhatsApp
 #   docker compose --env-file deploy/emulator.env up       connect to the emulator
-# Add nodes with --scale node=5. Works with docker-compose 1.29 and Compose v2.
+# To add nodes, repeat the same "up" command with --scale node=5. Works with docker-compose 1.29 and Compose v2.
 #
 # Client traffic uses the "front" network. etcd and Postgres are only on "back", which has no external access.
 # Connections from nodes to etcd, and between nodes, use mutual TLS with separate CAs.

@@ -1,4 +1,4 @@
-# One node with SQLite, for Docker Compose, Portainer or Coolify. See docs/docker.md.
+# One node with SQLite, for Docker Compose, Portainer or Coolify. See docs/server.md.
 services:
   session-manager:
     image: session-manager:local
@@ -14,6 +14,27 @@ services:
       SESSION_MANAGER_ADMIN_KEY: ${ADMIN_KEY:-}
       SESSION_MANAGER_ADMIN_KEY_FILE: /data/admin_key
       SESSION_MANAGER_PUBLIC_URL: ${PUBLIC_URL:-}
+      SESSION_MANAGER_KEEP_ROLLBACK: ${KEEP_ROLLBACK:-false}
+      MASTER_KEYS: ${MASTER_KEYS:-}
+      DOMAIN: ${DOMAIN:-}
+      COMPOSE_PROFILES: ${COMPOSE_PROFILES:-}
+    # The node reads master keys only from a file, which stays in memory here. Docker chooses Caddy's address from the private networks.
+    entrypoint:
+      - /bin/sh
+      - -ec
+      - |
+        if [ -n "$$MASTER_KEYS" ]; then
+          export SESSION_MANAGER_STORE_KEY_FILE=/keys/master
+          (umask 077 && echo "$$MASTER_KEYS" | tr ':,' ' \n' >/keys/master)
+        fi
+        case ,$$COMPOSE_PROFILES, in *,https,*)
+          export SESSION_MANAGER_PUBLIC_URL="$${SESSION_MANAGER_PUBLIC_URL:-https://$${DOMAIN:?the profile https needs it}}"
+          export SESSION_MANAGER_TRUSTED_PROXY="$${SESSION_MANAGER_TRUSTED_PROXY:-10.0.0.0/8,172.16.0.0/12,192.168.0.0/16}"
+        esac
+        exec /session-manager "$$@"
+      - session-manager
+    command: [serve]
+    tmpfs: ["/keys:mode=1777"]
     volumes: ["data:/data"]
     read_only: true
     cap_drop: [ALL]
@@ -24,6 +45,22 @@ services:
       interval: 10s
       timeout: 3s
       start_period: 30s
+
+  # HTTPS for DOMAIN, with COMPOSE_PROFILES=https.
+  caddy:
+    profiles: [https]
+    image: session-manager-caddy:local
+    build: ${CLONE_ROOT:-..}/deploy/caddy
+    restart: unless-stopped
+    ports: ["80:80", "443:443"]
+    environment:
+      DOMAIN: ${DOMAIN:-}
+    volumes: ["certificates:/data"]
+    read_only: true
+    cap_drop: [ALL]
+    cap_add: [NET_BIND_SERVICE]
+    security_opt: ["no-new-privileges:true"]
+    stop_grace_period: 40s # longer than the Caddyfile's grace period
 
   # Continuous backups to S3, with COMPOSE_PROFILES=backup. See docs/backups.md.
   backup:
@@ -47,3 +84,4 @@ services:
 
 volumes:
   data:
+  certificates:

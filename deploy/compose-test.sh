@@ -66,6 +66,9 @@ deploy/single-test.sh || fail "the single container failed"
 echo "== backups"
 deploy/backup-test.sh || fail "the single container's backups failed"
 
+echo "== one server"
+deploy/server-test.sh || fail "the server with HTTPS failed"
+
 echo "== up"
 compose up -d >"$work/up" 2>&1 || { cat "$work/up"; fail "compose up failed"; }
 whole 3 2>"$work/whole" || fail "$(cat "$work/whole")"

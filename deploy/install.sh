@@ -1,8 +1,8 @@
 #!/bin/sh
 # Installs missing dependencies of the tests and benchmarks. Needs Debian, and root or sudo. It changes no existing configuration.
 #   install.sh gcc postgres network docker nginx haproxy node-express npm python systemd openssl pgbouncer chromium promtool curl
-#              jq node debootstrap rpm libdeflate ffmpeg patroni pgbackrest litestream seaweedfs
-# The last two aren't in Debian: litestream needs Go, and seaweedfs needs micromamba.
+#              jq node debootstrap rpm libdeflate ffmpeg patroni pgbackrest litestream seaweedfs caddy
+# The last three don't come from Debian: litestream needs Go, and seaweedfs and caddy need micromamba.
 set -eu
 
 sudo=""
@@ -41,6 +41,7 @@ for what in "$@"; do
         rm -r "$built"
         ;;
     seaweedfs) from_conda seaweedfs 4.18 weed ;;
+    caddy) from_conda caddy "$(sed -n 's/^FROM caddy://p' "$(dirname "$0")/caddy/Dockerfile")" caddy ;;
     chromium) command -v chromium >/dev/null || need="$need chromium" ;;
     promtool) command -v promtool >/dev/null || need="$need prometheus" ;;
     libdeflate) command -v libdeflate-gzip >/dev/null || need="$need libdeflate-tools" ;;

@@ -5,10 +5,10 @@ set -eu
 stamp=$1
 shift
 
-# The commands run neither Go tests nor the manual, except for three pages.
+# The commands run neither Go tests nor the manual, except for four pages.
 sources() {
     git ls-files --cached --others --exclude-standard -- ':!*_test.go' ':!*.md'
-    printf '%s\n' README.md deploy/docs/docker.md deploy/docs/backups.md
+    printf '%s\n' README.md deploy/docs/docker.md deploy/docs/backups.md deploy/docs/server.md
 }
 
 files=$(sources)

@@ -13,6 +13,7 @@ etcd=gcr.io/etcd-development/etcd:v3.7.3
 golang=golang:1.26-bookworm
 slim=debian:trixie-slim
 litestream=$(sed -n 's/^FROM //p' ../litestream/Dockerfile)
+caddy=$(sed -n 's/^FROM //p' ../caddy/Dockerfile)
 debian=session-manager-standin:debian
 
 present() { docker image inspect "$1" >/dev/null 2>&1; }
@@ -78,6 +79,14 @@ if ! have "$litestream"; then
     cp "$(command -v litestream)" "$root"/usr/local/bin/
     import "$root" "$litestream" --change "LABEL session-manager.standin=1"
     echo "built a stand-in for $litestream"
+fi
+
+if ! have "$caddy"; then
+    need_debian
+    ../install.sh caddy
+    mkdir "$work/caddy"
+    cp "$(command -v caddy)" "$work/caddy/"
+    build "$caddy" caddy "$work/caddy"
 fi
 
 # The node's base image already has the packages that the Dockerfile installs, because builds may not reach Debian's archive. It has no
