@@ -28,6 +28,8 @@ type bridgeFixture struct {
 	*outboxFixture
 	desk    *fakechatwoot.Server
 	webhook string // the bridge's path
+
+	ignoresUnreadable bool // wantDesk skips the notices of unreadable messages, which a quick copy may prevent
 }
 
 // bridgeFlags starts a load balancer, and returns the flags with which nodes use it as their public URL. Call attach once they run.
@@ -106,7 +108,9 @@ func (b *bridgeFixture) wantDesk(address string, want ...string) (messages []des
 	b.t.Helper()
 	var got []string
 	b.must(testkit.Await(waitCtx(b.t), fmt.Sprintf("the messages %q in Chatwoot", want), func(context.Context) (bool, string, error) {
-		messages = b.desk.Messages(address)
+		messages = slices.DeleteFunc(b.desk.Messages(address), func(m deskMessage) bool {
+			return b.ignoresUnreadable && strings.Contains(summarizeDesk(m), "can't be read here")
+		})
 		got = nil
 		for _, m := range messages {
 			got = append(got, summarizeDesk(m))

@@ -3,7 +3,6 @@ package endtoend_test
 import (
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 	"time"
@@ -85,11 +84,11 @@ func TestSendingRulesSurviveFailover(t *testing.T) {
 }
 
 // checkRestore takes a backup while an item is due, lets the item leave, and restores the backup while the only node is down.
-func (f *outboxFixture) checkRestore(backUp, restore func()) {
+func (f *outboxFixture) checkRestore() {
 	f.t.Helper()
 	f.closeHours()
 	due, scheduled := f.enqueue(textTo(f.ana, "due")), f.enqueue(textTo(f.ana, "next week", nextWeek()))
-	backUp()
+	restore := f.backUp()
 	f.openHours()
 	f.waitItem(due.ID, "sent")
 	_, err := f.node.Terminate(waitCtx(f.t))
@@ -112,26 +111,11 @@ func (f *outboxFixture) checkRestore(backUp, restore func()) {
 
 func TestRestoredSQLiteBackupSendsNothingTwice(t *testing.T) {
 	t.Parallel()
-	dir, backup := t.TempDir(), filepath.Join(t.TempDir(), "backup")
-	f := startCluster(t, 1, cluster.Options{Nodes: 1, Embedded: true, StoreDir: dir}).withOutbox()
-	f.checkRestore(func() { f.runCLI("backup", backup, "--store", f.Store.URL()) }, func() {
-		file := filepath.Join(dir, "store.db")
-		f.must(os.RemoveAll(file + "-wal"))
-		f.must(os.RemoveAll(file + "-shm"))
-		f.must(os.Rename(backup, file))
-	})
+	startCluster(t, 1, oneNode(cluster.SQLite)).withOutbox().checkRestore()
 }
 
 func TestRestoredPostgresBackupSendsNothingTwice(t *testing.T) {
 	t.Parallel()
 	testbin.Slow(t)
-	backup := filepath.Join(t.TempDir(), "backup")
-	f := startCluster(t, 1, cluster.Options{Nodes: 1, Store: cluster.Postgres}).withOutbox()
-	run := func(program string, args ...string) {
-		if out, err := exec.CommandContext(waitCtx(t), program, args...).CombinedOutput(); err != nil {
-			t.Fatalf("%s: %v\n%s", program, err, out)
-		}
-	}
-	f.checkRestore(func() { run("pg_dump", "--format=custom", "--file="+backup, f.Store.URL()) },
-		func() { run("pg_restore", "--clean", "--exit-on-error", "--dbname="+f.Store.URL(), backup) })
+	startCluster(t, 1, cluster.Options{Nodes: 1, Store: cluster.Postgres}).withOutbox().checkRestore()
 }

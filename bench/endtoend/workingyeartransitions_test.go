@@ -32,6 +32,7 @@ var yearTransitions = []transition{
 	{"stop", (*workingYear).stopAndStart},
 	{"ban", (*workingYear).ban},
 	{"kill", (*workingYear).kill},
+	{"restore", (*workingYear).restore},
 	{"erase", (*workingYear).eraseCustomers},
 	{"outage", (*workingYear).outage},
 	{"pause", (*workingYear).pausedOutage},
@@ -152,6 +153,35 @@ func (y *workingYear) kill() {
 	y.meanwhile(arrivesAtLogin)
 
 	y.tell("The node starts.")
+	y.must(y.node.Start(testCtx(y.t)))
+}
+
+// restore recovers from a continuous backup that has due offers. What customers write meanwhile is unreadable until their phones repeat it.
+func (y *workingYear) restore() {
+	for _, c := range y.customers { // otherwise the notice of an unreadable message might release Chatwoot's withheld messages
+		y.ask(c)
+	}
+	y.checkReceivers(inOrder)
+	y.ignoresUnreadable = true
+
+	y.closeHours()
+	y.arrival = arrivesAtLogin
+	y.queueOffers()
+	y.tell("The node is killed, and loses its database.")
+	y.node.Kill()
+	restore := y.backUp()
+	y.customersWrite()
+
+	y.tell("The backup is restored, and the node starts on hold.")
+	restore()
+	y.runCLI("accept-backup", "--store", y.Store.URL(), "--hold", "--keep-outbox", "--yes")
+	y.must(y.node.Start(testCtx(y.t)))
+	y.waitBody(y.c, "/session", "ON_HOLD")
+	y.openHours()
+
+	y.tell("The hold ends, and the node restarts.") // a running node would take 15 s to notice
+	y.terminate(y.node)
+	y.runCLI("resume", "--store", y.Store.URL())
 	y.must(y.node.Start(testCtx(y.t)))
 }
 

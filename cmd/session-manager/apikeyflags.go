@@ -32,7 +32,9 @@ func (c *serveCmd) loadAPIKeys(o *app.Options) (err error) {
 	case c.AdminKey != "":
 		o.APIKeys, err = parseAdminKey("--admin-key", c.AdminKey)
 	case c.AdminKeyFile != "":
-		o.APIKeys, err = openAdminKeyFile(c.AdminKeyFile)
+		if o.APIKeys, err = openAdminKeyFile(c.AdminKeyFile); err == nil {
+			o.AdminKeyRef = o.APIKeys.AdminReference()
+		}
 		if filepath.Dir(c.AdminKeyFile) == filepath.Clean(c.Data) {
 			err = app.ExplainDataPermission(c.Data, err)
 		}

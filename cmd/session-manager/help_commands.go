@@ -181,10 +181,11 @@ var valueDocs = map[string]valueDoc{
 	"drain --undo": {"", "Let the node run accounts again.", ""},
 	"drain --wait": {"DURATION", "How long to wait until the node has no accounts. 0 returns immediately.", ""},
 
-	"new-generation --yes": {"", "Confirm that all accounts will briefly disconnect.", ""},
-	"backup FILE":          {"", "A file that doesn't exist yet, or - for standard output.", ""},
-	"accept-backup --hold": {"", "Connect no account, call no webhook and prune nothing until you run resume.", ""},
-	"accept-backup --yes":  {"", "Confirm that the database was restored on purpose.", ""},
+	"new-generation --yes":        {"", "Confirm that all accounts will briefly disconnect.", ""},
+	"backup FILE":                 {"", "A file that doesn't exist yet, or - for standard output.", ""},
+	"accept-backup --hold":        {"", "Connect no account, call no webhook and prune nothing until you run resume.", ""},
+	"accept-backup --keep-outbox": {"", "Leave due outbox items queued instead of failing them. Only for continuous backups.", ""},
+	"accept-backup --yes":         {"", "Confirm that the database was restored on purpose.", ""},
 
 	"migrate --store":                {"URL", "The source, as sqlite:FILE.", "SQLite in --data"},
 	"migrate --to":                   {"URL", "An empty database: postgres://USER@HOST/DATABASE.", ""},

@@ -5,12 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"session-manager/node/store/dump"
 )
 
 type acceptBackupCmd struct {
 	keyedStoreFlags
-	Hold bool
-	Yes  bool
+	Hold       bool
+	KeepOutbox bool
+	Yes        bool
 }
 
 // Run lets the cluster use a store that was restored from a backup.
@@ -29,7 +32,11 @@ func (c *acceptBackupCmd) Run(ctx context.Context, s streams) error {
 	if err != nil {
 		return err
 	}
-	id, err := st.Backups.AcceptBackup(ctx, c.Hold)
+	due, err := st.Outbox.CountDue(ctx)
+	if err != nil {
+		return err
+	}
+	id, err := st.Backups.AcceptBackup(ctx, dump.AcceptOptions{Suspend: c.Hold, KeepOutbox: c.KeepOutbox})
 	if err != nil {
 		return err
 	}
@@ -38,8 +45,13 @@ func (c *acceptBackupCmd) Run(ctx context.Context, s streams) error {
 	if c.Hold {
 		next = "It is on hold: no account connects and no webhook is called until you run session-manager resume."
 	}
-	if c.Hold && !record.Copy.At.IsZero() {
-		next += "\nChanges after " + record.Copy.At.Format(time.RFC3339) + " may be missing."
+	if at := record.Copy.At; (c.Hold || c.KeepOutbox) && !at.IsZero() {
+		next += fmt.Sprintf("\nChanges after %s (%s ago) may be missing.", at.Format(time.RFC3339), time.Since(at).Round(time.Second))
+	}
+	if c.KeepOutbox {
+		next += fmt.Sprintf("\nDue outbox items that stay queued: %d. Any that had left are repeated under the same message ID.", due)
+	} else if due > 0 {
+		next += fmt.Sprintf("\nDue outbox items that have failed, because they may have been sent: %d.", due)
 	}
 	_, err = fmt.Fprintf(s.out, "Cluster %s now uses this database. %s\n", id.UUID, next)
 	return err

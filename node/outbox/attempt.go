@@ -11,6 +11,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/node/lib/fair"
+	"session-manager/node/sendrules"
 )
 
 const (
@@ -147,6 +148,10 @@ func (t *turn) resultOf(item *account.DueItem, err error) (r account.OutboxResul
 		return failed(&item.OutboxItem, codes.OutboxWithdrawn, codes.OutboxWithdrawn.Text), true
 	case errors.Is(err, account.ErrOptedOut):
 		return failed(&item.OutboxItem, codes.RecipientOptedOut, codes.RecipientOptedOut.Text), true
+	case errors.Is(err, sendrules.ErrAwaitingCopy):
+		return t.postponed(item, account.SendFailure{Code: codes.SendFailed, Message: "Not sent yet: " + err.Error()}), true
+	case errors.Is(err, sendrules.ErrNoCopy):
+		return failed(&item.OutboxItem, codes.SendFailed, "Not sent: "+err.Error()), true
 	}
 
 	t.pause(t.pace(rand.Float64()))

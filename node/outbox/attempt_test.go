@@ -10,17 +10,19 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/sendrules"
 )
 
 func TestPermanentErrorFailsOnlyItsItem(t *testing.T) {
 	withAccount(t, func(t *testing.T, a *fakeAccount) {
 		a.set(func() {
 			a.before = func(m *account.Message) error {
-				return map[string]error{"a1": account.ErrNotOnWhatsApp, "a2": account.ErrOptedOut}[m.Text]
+				return map[string]error{"a1": account.ErrNotOnWhatsApp, "a2": account.ErrOptedOut, "a0": sendrules.ErrNoCopy}[m.Text]
 			}
 			a.after = failText("a3", &account.RejectedError{Code: account.RejectedReachout})
 		})
 		want := map[string]string{
+			a.add("a0", 0): "SEND_FAILED",
 			a.add("a1", 0): "NOT_ON_WHATSAPP",
 			a.add("a2", 0): "RECIPIENT_OPTED_OUT",
 			a.add("a3", 0): "RECIPIENT_REFUSED",

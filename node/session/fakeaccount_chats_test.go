@@ -103,6 +103,10 @@ func (*fakeAccount) LastLiveMessage(context.Context, address.Chat) (account.Live
 	return account.LiveMessage{}, nil
 }
 
+func (*fakeAccount) RecentIncoming(context.Context, address.Chat, time.Time) ([]account.LiveMessage, error) {
+	return nil, nil
+}
+
 func (*fakeAccount) UnreadMessages(context.Context, address.Chat) ([]account.UnreadMessage, error) {
 	return nil, nil
 }

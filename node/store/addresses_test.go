@@ -12,7 +12,7 @@ import (
 // impersonalColumns are the text columns that never hold a person's address. The account's own address doesn't count.
 var impersonalColumns = map[string]string{
 	"account_keys":      "master",
-	"birth":             "uuid system_id backup file_id web_version table_id",
+	"birth":             "uuid system_id backup file_id web_version table_id admin_key",
 	"clientes":          "jid restriction_reason desired chats_limited_jid last_device",
 	"collections":       "name",
 	"crashes":           "incarnation node cause",

@@ -58,7 +58,7 @@ func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
 		if err := device.PreKeys.MarkPreKeysAsUploaded(ctx, keys[3].KeyID); err != nil {
 			t.Fatal(err)
 		}
-		id, err := s.Backups.AcceptBackup(ctx, false)
+		id, err := s.Backups.AcceptBackup(ctx, dump.AcceptOptions{})
 		if err != nil || id.Generation != 3 { // the upgrade has started generation 2
 			t.Fatalf("got %+v, %v", id, err)
 		}

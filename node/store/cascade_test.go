@@ -11,6 +11,7 @@ import (
 	"session-manager/node/codes"
 	"session-manager/node/store"
 	"session-manager/node/store/database"
+	"session-manager/node/store/dump"
 	"session-manager/node/store/storetest"
 )
 
@@ -111,7 +112,7 @@ func TestAcceptingABackupFailsDueOutboxItems(t *testing.T) {
 	storetest.OnUpgraded(t, func(t *testing.T, url string) {
 		s, ctx := storetest.Open(t, url, "n2"), storetest.Context(t)
 		id := storetest.QueueText(t, s, "key", storetest.Leo.LID.String(), time.Hour)
-		if _, err := s.Backups.AcceptBackup(ctx, false); err != nil {
+		if _, err := s.Backups.AcceptBackup(ctx, dump.AcceptOptions{}); err != nil {
 			t.Fatal(err)
 		}
 		if item, err := s.Outbox.Item(ctx, 5, id); err != nil || item.Error.Code != codes.OutboxRestored.Name {

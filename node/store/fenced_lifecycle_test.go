@@ -88,7 +88,7 @@ var otherMethods = map[string][]string{
 	"Timers":       {"Timer"},
 	"Collections":  {"MayHaveCollections", "Collection", "CollectionMAC", "CollectionValues", "AppStateKeyIDs"},
 	"Outbox":       {"Status", "DueItems", "DueWithPriority", "Overdue", "Unreported", "File"},
-	"OptOuts":      {"OptOut", "LastLiveMessage"},
+	"OptOuts":      {"OptOut", "LastLiveMessage", "RecentIncoming"},
 	"NewChats":     {"HasWritten", "NewChats", "HasNewChat"},
 	"Stories":      {"Story", "ReachedContacts"},
 	"Restrictions": {"ChatLimits"},

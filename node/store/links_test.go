@@ -9,6 +9,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/node/store"
+	"session-manager/node/store/dump"
 	"session-manager/node/store/storetest"
 )
 
@@ -129,7 +130,7 @@ func TestLinkTokensAreLimited(t *testing.T) {
 		if err := s.Identity.PutIdentity(ctx, ownership.Identity{UUID: "cluster", Generation: 1}); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := s.Backups.AcceptBackup(ctx, false); err != nil {
+		if _, err := s.Backups.AcceptBackup(ctx, dump.AcceptOptions{}); err != nil {
 			t.Fatal(err)
 		}
 		wantLinkToken(t, s, "other", linkTokenGone)

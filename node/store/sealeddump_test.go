@@ -10,6 +10,7 @@ import (
 	"session-manager/node/importexport"
 	"session-manager/node/ownership"
 	"session-manager/node/store"
+	"session-manager/node/store/dump"
 	"session-manager/node/store/seal"
 	"session-manager/node/store/storetest"
 )
@@ -115,10 +116,10 @@ func TestAcceptBackupSealsItsPreKeys(t *testing.T) {
 		storetest.Must(t, s.Identity.PutIdentity(ctx, ownership.Identity{UUID: "u", Generation: 1}))
 		storetest.PairedAccount(t, s, 6, 1, "5491100000006")
 		storeRows(t, s, m, all)
-		if _, err := storetest.Open(t, url, "n2").Backups.AcceptBackup(ctx, false); !errors.Is(err, seal.ErrNoKeyFile) {
+		if _, err := storetest.Open(t, url, "n2").Backups.AcceptBackup(ctx, dump.AcceptOptions{}); !errors.Is(err, seal.ErrNoKeyFile) {
 			t.Errorf("without a key file: got %v, want ErrNoKeyFile", err)
 		}
-		_, err := s.Backups.AcceptBackup(ctx, false)
+		_, err := s.Backups.AcceptBackup(ctx, dump.AcceptOptions{})
 		storetest.Must(t, err)
 		storetest.Must(t, s.Importer.StartImported(ctx, m, 0))
 		for _, key := range storetest.Column(t, s, "SELECT key FROM whatsmeow_pre_keys") {

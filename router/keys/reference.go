@@ -31,6 +31,9 @@ func (g *Grant) Reference() string {
 	return filePrefix + hex.EncodeToString(sum[:16])
 }
 
+// AdminReference returns the reference to the only key of a File that Admin has returned.
+func (f *File) AdminReference() string { return (*f.set.Load())[0].Reference() }
+
 // Tenant returns the name under which the key's requests for an account are counted in fair shares. It returns "" for a nil grant, and
 // for a key that covers all accounts, which serves many tenants.
 func (g *Grant) Tenant() string {

@@ -104,7 +104,7 @@ func TestCheckFileDetectsCopiesOfARunningNode(t *testing.T) {
 		},
 		"a copy is reported until it is accepted": func(d *dataDir) {
 			c := d.copy().start(dump.CopiedWhileRunning).stop().start(dump.CopiedWhileRunning)
-			_, err := c.store.Backups.AcceptBackup(storetest.Context(d.t), false)
+			_, err := c.store.Backups.AcceptBackup(storetest.Context(d.t), dump.AcceptOptions{})
 			c.must(err)
 			c.crash().start(dump.SameFile).copy().start(dump.CopiedWhileRunning)
 		},

@@ -17,13 +17,20 @@ import (
 	"session-manager/node/store/outbox"
 )
 
+// AcceptOptions are the choices for AcceptBackup.
+type AcceptOptions struct {
+	Suspend bool // see ownership.Restore
+	// KeepOutbox leaves due outbox items queued. One that was sent after the backup was made is repeated under the same message ID.
+	// Without it, all due items fail.
+	KeepOutbox bool
+}
+
 // AcceptBackup prepares a store that was restored from a backup for use, and starts a new generation of the cluster.
-// Accounts lose their Signal sessions and sender keys, and continue with new ones. They stay linked. Outbox items that are
-// due fail, because they may have been sent since the backup was made. An encrypted store needs its master keys. For suspend, see
-// ownership.Restore.
-func (b *Backups) AcceptBackup(ctx context.Context, suspend bool) (id ownership.Identity, err error) {
+// Accounts lose their Signal sessions and sender keys, and continue with new ones. They stay linked.
+// An encrypted store needs its master keys.
+func (b *Backups) AcceptBackup(ctx context.Context, o AcceptOptions) (id ownership.Identity, err error) {
 	state, command := ownership.BackupAccepted, "accept-backup"
-	if suspend {
+	if o.Suspend {
 		state = ownership.BackupSuspended
 		command += " --hold"
 	}
@@ -33,7 +40,7 @@ func (b *Backups) AcceptBackup(ctx context.Context, suspend bool) (id ownership.
 			return err
 		}
 		_, err := b.db.Exec(ctx, "UPDATE birth SET backup = $1, suspended = $2, restored_at = $3 WHERE id = 1",
-			string(state), suspend, database.Micros(time.Now()))
+			string(state), o.Suspend, database.Micros(time.Now()))
 		if err != nil {
 			return b.db.WrapError(err)
 		}
@@ -49,8 +56,10 @@ func (b *Backups) AcceptBackup(ctx context.Context, suspend bool) (id ownership.
 			}
 		}
 
-		if err := outbox.FailRestored(ctx, b.db); err != nil {
-			return b.db.WrapError(err)
+		if !o.KeepOutbox {
+			if err := outbox.FailRestored(ctx, b.db); err != nil {
+				return b.db.WrapError(err)
+			}
 		}
 		if err := eventlog.SkipAfterRestore(ctx, b.db, id.Generation); err != nil {
 			return b.db.WrapError(err)

@@ -36,14 +36,12 @@ func (l *List) LastLiveMessage(ctx context.Context, jids address.Chat) (account.
 func (s *Store) lastLiveMessage(ctx context.Context, c ownership.Cliente, jids address.Chat) (last account.LiveMessage, _ error) {
 	since := database.Micros(time.Now().Add(-account.ReplyWindow))
 	for _, jid := range jids {
-		var written, stored int64
-		var payload []byte
-		switch err := s.db.QueryRow(ctx, lastLiveSQL, int64(c), jid, since).Scan(&written, &stored, &payload); {
+		switch m, err := scanMessage(s.db.QueryRow(ctx, lastLiveSQL, int64(c), jid, since)); {
 		case errors.Is(err, sql.ErrNoRows):
 		case err != nil:
 			return account.LiveMessage{}, err
-		case stored > database.Micros(last.StoredAt):
-			last = account.LiveMessage{WrittenAt: database.FromMicros(written), StoredAt: database.FromMicros(stored), Payload: payload}
+		case m.StoredAt.After(last.StoredAt):
+			last = m
 		}
 	}
 	return last, nil

@@ -256,6 +256,8 @@ var exemptWrites = map[string]int{
 	"dump.Backups.skipPreKeys":       1,
 	"dump.Backups.markSQL":           1,
 	"outbox.FailRestored":            4,
+	"outbox.ReplaceAPIKey":           1,
+	"dump.Backups.RecordAdminKey":    1,
 
 	// Imports and exports lock the fence, or raise it, instead of holding a token.
 	"dump.Exporter.BeginExport":   1,

@@ -110,7 +110,8 @@ func (a *app) establishSecrets(ctx context.Context) (err error) {
 // bind verifies that this etcd and this store belong together (rule 1).
 func (a *app) bind(ctx context.Context) error {
 	if a.binding == nil {
-		identity := checkedIdentity{a.store.Identity, a.store.Keyring, a.fail, &a.identity}
+		checked := checkedIdentity{a.store.Identity, a.store.Keyring, a.fail, &a.identity}
+		identity := inheritingIdentity{checked, a.store.Backups, a.opts.AdminKeyRef}
 		a.binding = &liveness.Binding{
 			Etcd: a.etcd, Store: identity, ChooseHost: a.store.DB.Pool.ChooseHost, Log: a.opts.Log, Metrics: a.leaseMetrics,
 		}
@@ -120,9 +121,17 @@ func (a *app) bind(ctx context.Context) error {
 	if errors.Is(err, ownership.ErrOldStore) {
 		return nil // the node starts without a lease, and the account list explains why nothing runs
 	}
-	if a.localEtcd == nil {
+	if a.localEtcd != nil {
+		err = a.recoverSingleNode(ctx, err)
+	}
+	if err != nil {
 		return err
 	}
+	return a.store.Backups.RecordAdminKey(ctx, a.opts.AdminKeyRef) // last, because a backup needs its own record until it is bound
+}
+
+// recoverSingleNode handles a lost or copied data directory. err is the result of the first attempt to bind.
+func (a *app) recoverSingleNode(ctx context.Context, err error) error {
 	if err != nil {
 		if err := a.recovery.tryNewGeneration(ctx, err); err != nil {
 			return err

@@ -20,7 +20,7 @@ func (a *app) resetIfCopied(ctx context.Context) error {
 		a.opts.Log.Warn("the database file's identity changed during a clean restart; "+
 			"the node can't detect a copy of it until a clean restart finds the same file", "data", a.opts.Data)
 	case dump.CopiedWhileRunning:
-		if _, err := a.store.Backups.AcceptBackup(ctx, a.identity.isSuspended()); err != nil {
+		if _, err := a.store.Backups.AcceptBackup(ctx, dump.AcceptOptions{Suspend: a.identity.isSuspended()}); err != nil {
 			return fmt.Errorf("reset the Signal sessions of a copied database: %w", err)
 		}
 		a.opts.Log.Warn("the database is a copy that was made while the node was running; "+
@@ -38,7 +38,7 @@ func (a *app) replaceLocalEtcd(ctx context.Context) error {
 	case err != nil:
 	case record.Recorded.Timeline != 0 && record.Recorded.Timeline != record.Current.Timeline:
 		a.opts.Log.Warn("the database may have been restored; resetting its Signal sessions so that no key is used twice")
-		_, err = a.store.Backups.AcceptBackup(ctx, record.Copy.Restore.Suspended)
+		_, err = a.store.Backups.AcceptBackup(ctx, dump.AcceptOptions{Suspend: record.Copy.Restore.Suspended})
 	default:
 		_, err = a.store.Identity.NewGeneration(ctx)
 	}

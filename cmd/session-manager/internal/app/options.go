@@ -66,6 +66,8 @@ type Options struct {
 	CORSOrigins  []string // origins that browsers may call from
 
 	APIKeys *keys.File // keys required at Listen; optional
+	// AdminKeyRef is the reference to the key in --admin-key-file, or "" if the node uses no such file.
+	AdminKeyRef string
 
 	TLS     *certificate.Certificate // for Listen; nil means plain HTTP
 	PeerTLS *certificate.Certificate // mutual TLS between nodes; nil means unencrypted

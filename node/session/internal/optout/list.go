@@ -25,6 +25,8 @@ type Store interface {
 	DeleteOptOut(ctx context.Context, jids address.Chat) error
 	// LastLiveMessage returns a person's last live message. It is zero if none arrived within account.ReplyWindow.
 	LastLiveMessage(ctx context.Context, jids address.Chat) (account.LiveMessage, error)
+	// RecentIncoming returns the last few messages that have arrived from a person since a time, readable or not, in no particular order.
+	RecentIncoming(ctx context.Context, jids address.Chat, since time.Time) ([]account.LiveMessage, error)
 }
 
 // EventStore stores the events that report a change of the list.

@@ -211,7 +211,7 @@ func (rc *Receiver) HandleUndecryptable(connCtx context.Context, client *whatsme
 		return true
 	}
 	p := payload.NewMessage(&e.Info, addr.People(connCtx, client), rc.conn.CatchingUp.Load())
-	p.Reason = "the message cannot be decrypted"
+	p.Reason = optout.ReasonNotDecrypted
 	if e.IsUnavailable {
 		p.Reason = strings.TrimSpace("the message was not sent to this device " + string(e.UnavailableType))
 	}

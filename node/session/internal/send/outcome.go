@@ -8,6 +8,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/sendrules"
 	"session-manager/node/session/internal/addr"
 )
 
@@ -36,6 +37,7 @@ var outcomes = []struct {
 	{account.ErrNoResponse, "no_answer"}, {account.ErrKeyReused, "key_reused"},
 	{account.ErrStoreFailed, "store_failed"}, {account.ErrStoreUnavailable, "store_unavailable"}, {account.ErrBusy, "busy"},
 	{account.ErrIndexing, "busy"}, {account.ErrBotPaused, "bot_paused"},
+	{sendrules.ErrAwaitingCopy, "opted_out"}, {sendrules.ErrNoCopy, "opted_out"},
 }
 
 // Labels for errors that the outcomes table doesn't list.

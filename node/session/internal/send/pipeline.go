@@ -92,6 +92,7 @@ func (p *pipeline) send(ctx context.Context) (err error) {
 		p.checkStorage,
 		p.recipient.Check, // before the lookup, so that a rejected message causes no query
 		p.Carrier.Resolve,
+		p.recipient.checkUnreadable,
 		p.recipient.CheckOptOut, // the lookup may have revealed a listed LID
 		p.checkBotPause,
 		p.checkPace,

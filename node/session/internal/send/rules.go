@@ -88,6 +88,19 @@ func (r *Recipient) CheckOptOut(ctx context.Context) error {
 	return err
 }
 
+// checkUnreadable applies optout.List.CheckUnreadable to an item of the outbox. A reply passes, because its author has seen the chat.
+func (r *Recipient) checkUnreadable(ctx context.Context) error {
+	if !r.obeys(sendrules.OptOuts) || !r.fromOutbox() || r.message.QueuedAsReply || r.sender.conn.Settings().Rules.OptOutKeywords == "" {
+		return nil
+	}
+
+	addresses, err := r.sender.recipients.Addresses(ctx, r.person)
+	if err != nil {
+		return err
+	}
+	return r.sender.optOuts.CheckUnreadable(ctx, addr.Strings(addresses))
+}
+
 // checkStorage returns ErrStorageFull if the storage limit rejects a message. An item of the outbox was checked when it was accepted, and
 // a message that may have been sent must be able to complete.
 func (p *pipeline) checkStorage(ctx context.Context) error {
@@ -108,5 +121,5 @@ func (p *pipeline) checkStorage(ctx context.Context) error {
 // isRuleError reports whether the opt-out list, a limit on new chats, the storage limit or a paused bot has rejected a message.
 func isRuleError(err error) bool {
 	return errors.Is(err, account.ErrOptedOut) || errors.Is(err, account.ErrStorageFull) || errors.Is(err, account.ErrBotPaused) ||
-		errors.As(err, new(*account.NewChatError))
+		errors.Is(err, sendrules.ErrAwaitingCopy) || errors.Is(err, sendrules.ErrNoCopy) || errors.As(err, new(*account.NewChatError))
 }
