@@ -12,10 +12,14 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// recentIncomingSQL reads the last incoming messages of account $1 in chat $2 after position $3.
-const recentIncomingSQL = `SELECT happened_at, created_at, payload FROM events WHERE cliente = $1::bigint AND sequence IN (
-	SELECT sequence FROM messages WHERE cliente = $1::bigint AND chat = $2::text AND kind < 2 AND kind <> 1
-	AND position > $3::bigint ORDER BY position DESC, sequence DESC LIMIT 20)`
+// recentIncomingSQL reads the last incoming messages of account $1 in chat $2 after position $3. The lookups are scalar subqueries for the
+// reason given in put_event.sql.
+const recentIncomingSQL = `SELECT
+		COALESCE((SELECT happened_at FROM events e WHERE e.cliente = m.cliente AND e.sequence = m.sequence), 0),
+		COALESCE((SELECT created_at FROM events e WHERE e.cliente = m.cliente AND e.sequence = m.sequence), 0),
+		COALESCE((SELECT payload FROM events e WHERE e.cliente = m.cliente AND e.sequence = m.sequence), '{}')
+	FROM messages m WHERE cliente = $1::bigint AND chat = $2::text AND kind < 2 AND kind <> 1
+	AND position > $3::bigint ORDER BY position DESC, sequence DESC LIMIT 20`
 
 // RecentIncoming returns the last few messages that have arrived from a person since a time, readable or not, in no particular order.
 func (l *List) RecentIncoming(ctx context.Context, jids address.Chat, since time.Time) ([]account.LiveMessage, error) {
