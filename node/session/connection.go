@@ -18,6 +18,9 @@ import (
 // socketPoll is the interval at which disconnect checks whether the socket has closed.
 const socketPoll = 5 * time.Millisecond
 
+var errLinkedOnEmulator = errors.New("this account was linked on an emulator, so it never connects to the real WhatsApp; " +
+	"start the node with that emulator, or log the account out and link a real phone")
+
 // load reads the account, and creates a client if there is none. If probe is set, it first checks that the store
 // accepts writes: WhatsApp would otherwise see a series of failing logins.
 func (s *Session) load(probe bool) lifecycle.Event {
@@ -39,6 +42,9 @@ func (s *Session) load(probe bool) lifecycle.Event {
 		}
 		if s.stores.Restore.Suspended {
 			return suspended(device)
+		}
+		if device.Platform == conn.EmulatorPlatform && s.engine.cfg.Endpoint == "" {
+			return lifecycle.Ended{How: lifecycle.Broken{Code: lifecycle.CodeCorrupt, Err: errLinkedOnEmulator}}
 		}
 
 		s.keyed.LoadUnconfirmed()

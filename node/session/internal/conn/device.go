@@ -9,19 +9,24 @@ import (
 	"go.mau.fi/whatsmeow/types"
 )
 
+// EmulatorPlatform marks a device that was linked on an emulator. It replaces the phone's platform, which nothing else reads, so the mark
+// stays with the credentials in backups and exports.
+const EmulatorPlatform = "emulator"
+
 // retainingContainer wraps a device's container and keeps the device's row when whatsmeow tries to delete it. whatsmeow
 // does so for a logout, a lock and a ban alike, without saying which. The session deletes the row itself and stores the
 // reason in the same transaction. If the process dies first, WhatsApp rejects the next login for the same reason.
 type retainingContainer struct {
 	wastore.DeviceContainer
+	node  *Node
 	saved func(device *wastore.Device) // runs on the goroutine that changed the device
 }
 
 // wrapDevice wraps the device's container in a retainingContainer, and the stores whose behavior this package changes, unless they are
 // wrapped already.
-func wrapDevice(device *wastore.Device, saved func(*wastore.Device)) {
+func wrapDevice(device *wastore.Device, node *Node, saved func(*wastore.Device)) {
 	if _, wrapped := device.Container.(retainingContainer); !wrapped {
-		device.Container = retainingContainer{device.Container, saved}
+		device.Container = retainingContainer{device.Container, node, saved}
 	}
 	if _, wrapped := device.Contacts.(latestNames); !wrapped && device.Contacts != nil {
 		device.Contacts = latestNames{audienceContacts{device.Contacts}}
@@ -37,10 +42,14 @@ func wrapDevice(device *wastore.Device, saved func(*wastore.Device)) {
 // PutDevice saves the device. The first save may replace the container and the stores, which are then wrapped again.
 func (c retainingContainer) PutDevice(ctx context.Context, device *wastore.Device) error {
 	first := !device.Initialized
+	if first && c.node.Emulator != "" {
+		device.Platform = EmulatorPlatform
+	}
+
 	err := c.DeviceContainer.PutDevice(ctx, device)
 	c.saved(device)
 	if first { // later saves keep the container, and other goroutines read it by then
-		wrapDevice(device, c.saved)
+		wrapDevice(device, c.node, c.saved)
 	}
 	return err
 }
