@@ -59,6 +59,18 @@ func TestBackupAndRestore(t *testing.T) {
 	}
 }
 
+func TestAcceptBackupRefusesARunningNodesDatabase(t *testing.T) {
+	data := t.TempDir()
+	startNode(t, "--data", data)
+
+	if code, output := runCombined("accept-backup", "--yes", "--data", data); code != 1 || !strings.Contains(output, "a running node") {
+		t.Errorf("exit code %d, %q", code, output)
+	}
+	if record, err := openStore(t, data).Identity.ReadIdentity(t.Context()); err != nil || record.Identity.Generation != 1 {
+		t.Errorf("got %+v, %v; want no change", record, err)
+	}
+}
+
 func TestBackupToStandardOutput(t *testing.T) {
 	data := t.TempDir()
 	if err := openStore(t, data).Identity.PutIdentity(t.Context(), ownership.Identity{UUID: "u", Generation: 1}); err != nil {

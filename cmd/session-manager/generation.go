@@ -24,9 +24,15 @@ func (c *newGenerationCmd) Run(ctx context.Context, s streams) error {
 		return err
 	}
 	defer st.Close()
-	id, err := st.Identity.NewGeneration(ctx)
+
+	id, wasReset, err := st.Backups.NewGeneration(ctx)
 	if err != nil {
 		return err
+	}
+
+	if wasReset {
+		fmt.Fprintln(s.out, "The database has failed over, moved or been restored, so the encryption sessions were reset. Accounts stay linked.")
+		fmt.Fprintln(s.out, "If it was restored from a backup, stop the nodes now and run session-manager accept-backup.")
 	}
 	_, err = fmt.Fprintf(s.out, "Cluster %s is in generation %d. Its nodes resume automatically.\n", id.UUID, id.Generation)
 	return err

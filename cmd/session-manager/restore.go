@@ -25,6 +25,10 @@ func (c *acceptBackupCmd) Run(ctx context.Context, s streams) error {
 	}
 	defer st.Close()
 
+	if err := st.Backups.CheckUnused(ctx); err != nil {
+		return err
+	}
+
 	record, err := st.Identity.ReadIdentity(ctx)
 	if err != nil {
 		return err

@@ -21,6 +21,13 @@ type Lineage struct {
 	Table    string // identifies the table birth within the system; a restored dump has another one
 }
 
+// DiffersFrom reports whether l contradicts a known field of recorded.
+func (l Lineage) DiffersFrom(recorded Lineage) bool {
+	return recorded.System != "" && l.System != recorded.System ||
+		recorded.Timeline != 0 && l.Timeline != recorded.Timeline ||
+		recorded.Table != "" && l.Table != recorded.Table
+}
+
 // BootstrapState is what a node has read from the store and from etcd in order to check that they belong together (rule
 // 1).
 type BootstrapState struct {
@@ -100,12 +107,13 @@ var (
 	ErrOtherStore = errors.New("this etcd belongs to a different database (their cluster records don't match): check " +
 		"--etcd and --store")
 	// ErrWiped means that etcd has lost its data, so new tokens would be lower than the existing fences.
-	ErrWiped = errors.New("etcd is empty, but the database already belongs to a cluster: check --etcd; if etcd is new or was " +
-		"wiped, run session-manager new-generation, or accept-backup if the database was restored from a backup")
+	ErrWiped = errors.New("etcd is empty, but the database already belongs to a cluster: check --etcd; " +
+		"if the database was restored from a backup, run session-manager accept-backup; " +
+		"if only etcd is new or was wiped, run session-manager new-generation")
 	// ErrOtherDatabase means that the store's data was written to a different database.
 	ErrOtherDatabase = errors.New("this is not the database that the cluster last used: check --store; " +
-		"if it was moved while all nodes were stopped (dump and restore, pg_upgrade), run session-manager new-generation; " +
-		"if it was restored from a backup, run session-manager accept-backup")
+		"if it was restored from a backup, run session-manager accept-backup; " +
+		"if it was moved while all nodes were stopped (dump and restore, pg_upgrade), run session-manager new-generation")
 	// ErrOldStore means that the store is an outdated copy: the cluster has advanced its ratchets since.
 	ErrOldStore = errors.New("the database is an old copy with outdated encryption keys, so no account is started. " +
 		"Check --store; if a backup was restored on purpose, run session-manager accept-backup")
@@ -113,8 +121,8 @@ var (
 	ErrOriginalAlive = errors.New("this database was restored on hold, but other nodes are alive in this etcd: " +
 		"for a drill, remove --etcd or use a separate etcd; to recover, stop those nodes")
 	// ErrRestored means that etcd was restored from an old copy and would issue the same tokens again.
-	ErrRestored = errors.New("etcd is older than the database expects, so it was restored from an old copy: run " +
-		"session-manager new-generation")
+	ErrRestored = errors.New("etcd is older than the database expects, so it was restored from an old copy: " +
+		"if the database was restored too, run session-manager accept-backup; otherwise run session-manager new-generation")
 )
 
 // Next returns the next step, or an error if this store and this etcd must not be used together. Callers repeat it

@@ -2,6 +2,7 @@ package ownership
 
 import (
 	"errors"
+	"strings"
 	"testing"
 )
 
@@ -85,6 +86,14 @@ func TestRule1RestoredStoreDoesNoHarm(t *testing.T) {
 	} {
 		if _, err := row.state.Next(); !errors.Is(err, row.want) {
 			t.Errorf("%s: got %v, want %v", name, err, row.want)
+		}
+	}
+}
+
+func TestErrorsOfferAcceptBackupFirst(t *testing.T) {
+	for _, err := range []error{ErrWiped, ErrOtherDatabase, ErrRestored} {
+		if before, _, _ := strings.Cut(err.Error(), "new-generation"); !strings.Contains(before, "accept-backup") {
+			t.Errorf("got %q", err)
 		}
 	}
 }

@@ -38,15 +38,12 @@ func (b *Backups) AcceptBackup(ctx context.Context, suspend bool) (id ownership.
 			return b.db.WrapError(err)
 		}
 
-		for _, statement := range []string{
-			"UPDATE fences SET generation = (SELECT generation FROM birth), revision = 0", // ends sessions that still run
-			"DELETE FROM whatsmeow_sessions",
-			"DELETE FROM whatsmeow_sender_keys",
-			"DELETE FROM link_tokens", // they may have been used or revoked since the backup was made
-		} {
-			if _, err := b.db.Exec(ctx, statement); err != nil {
-				return b.db.WrapError(err)
-			}
+		if err := b.resetRatchets(ctx); err != nil {
+			return err
+		}
+		// Link tokens may have been used or revoked since the backup was made.
+		if _, err := b.db.Exec(ctx, "DELETE FROM link_tokens"); err != nil {
+			return b.db.WrapError(err)
 		}
 
 		if err := outbox.FailRestored(ctx, b.db); err != nil {

@@ -248,7 +248,8 @@ var exemptWrites = map[string]int{
 	// Backups concern the whole store.
 	"dump.Backups.Resume":            1,
 	"eventlog.SkipAfterRestore":      1,
-	"dump.Backups.AcceptBackup":      5,
+	"dump.Backups.AcceptBackup":      2,
+	"dump.Backups.resetRatchets":     3,
 	"dump.Backups.CheckFile":         1,
 	"dump.Backups.MarkCleanShutdown": 1,
 	"dump.Backups.recordFile":        1,
