@@ -67,6 +67,13 @@ groups:
         annotations:
           summary: "The {{ $labels.port }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           row: Certificate expires soon
+      - alert: SessionManagerBackupFailing
+        expr: session_manager_backup_failing == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup of {{ $labels.instance }} is old or has failed its check; run session-manager status"
+          row: Backup is failing
 
       # Ten minutes leave time for a reboot.
       - alert: SessionManagerRedundancyLost

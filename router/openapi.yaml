@@ -7500,6 +7500,14 @@ components:
         self: {$ref: "#/components/schemas/RespondingNode"}
         redundancy: {$ref: "#/components/schemas/Redundancy"}
         rollback: {$ref: "#/components/schemas/Rollback"}
+        backup: {$ref: "#/components/schemas/Backup"}
+    Backup:
+      type: object
+      description: What the responding node's backup container has reported. Absent without one. Its problems are in `troubles`.
+      properties:
+        good_at: {type: string, format: date-time, description: "When the bucket last had the recent changes. Absent if it never had."}
+        verified_at: {type: string, format: date-time, description: "When a trial restore last succeeded. Absent if none has."}
+        not_verified: {type: string, description: "Why the last trial restore was skipped, if it was."}
     Rollback:
       type: object
       description: Whether the previous release can still run on the database, as of up to 15 seconds ago. Absent while the node starts.

@@ -48,7 +48,8 @@ Examples:
 	"move":          {"Move an account to a node and pin it there.", ""},
 	"drain":         {"Move all accounts off a node and keep new ones away.", ""},
 	"new-generation": {"Resume the cluster after etcd lost its data or the database moved.",
-		"Run this when the nodes ask for it: after etcd was wiped or restored from an old snapshot,\nor after a move to another database."},
+		"Run this when the nodes ask for it: after etcd was wiped or restored from an old snapshot,\n" +
+			"or after a move to another database.\nIf the database was restored from a backup, run accept-backup instead."},
 	"backup":        {"Back up a SQLite database while the node runs.", "For Postgres, it prints the pg_dump command to use and fails."},
 	"accept-backup": {"Let the cluster use a database that was restored from a backup.", ""},
 	"resume":        {"End the hold that accept-backup --hold has stored.", "Never run it in a drill: the copy would connect to WhatsApp."},
@@ -180,6 +181,8 @@ var valueDocs = map[string]valueDoc{
 	"drain NODE":   {"", "Name of the node.", ""},
 	"drain --undo": {"", "Let the node run accounts again.", ""},
 	"drain --wait": {"DURATION", "How long to wait until the node has no accounts. 0 returns immediately.", ""},
+
+	"status --check": {"", "Exit with 1 if there is any trouble, such as a failing backup.", ""},
 
 	"new-generation --yes": {"", "Confirm that all accounts will briefly disconnect.", ""},
 	"backup FILE":          {"", "A file that doesn't exist yet, or - for standard output.", ""},

@@ -6,51 +6,83 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 )
 
 type statusCmd struct {
+	Check bool
 	jsonFlag
 	remote
 }
 
-// Run prints the cluster as a table or as JSON.
+// Run prints the cluster as a table or as JSON. With --check, it then fails if there is any trouble.
 func (c *statusCmd) Run(ctx context.Context, s streams) error {
-	if c.JSON {
-		var raw json.RawMessage
-		if err := c.get(ctx, "/cluster", &raw); err != nil {
-			return err
-		}
-		return printJSON(s.out, raw)
-	}
-	var cluster struct {
-		Nodes []struct {
-			Name         string `json:"name"`
-			State        string `json:"state"`
-			Address      string `json:"address"`
-			Alive        bool   `json:"alive"`
-			Sessions     int    `json:"sessions"`
-			Owned        int    `json:"owned"`
-			VouchedBy    string `json:"vouched_by"`
-			Version      string `json:"version"`
-			KeepRollback bool   `json:"keep_rollback"`
-		} `json:"nodes"`
-		Troubles []string `json:"troubles"`
-		Self     struct {
-			WhatsApp string `json:"whatsapp"` // why WhatsApp is unreachable; empty if it is reachable
-		} `json:"self"`
-		Redundancy *redundancyStatus `json:"redundancy"`
-		Rollback   *rollbackStatus   `json:"rollback"`
-	}
-	if err := c.get(ctx, "/cluster", &cluster); err != nil {
+	var raw json.RawMessage
+	if err := c.get(ctx, "/cluster", &raw); err != nil {
 		return err
 	}
-	table := tabwriter.NewWriter(s.out, 0, 0, 2, ' ', 0)
+	var cluster clusterStatus
+	err := json.Unmarshal(raw, &cluster)
+	if err != nil {
+		return fmt.Errorf("read the response of /cluster: %w", err)
+	}
+
+	if c.JSON {
+		err = printJSON(s.out, raw)
+	} else {
+		err = cluster.print(s.out)
+	}
+
+	if troubles := cluster.troubles(); err == nil && c.Check && len(troubles) > 0 {
+		return fmt.Errorf("the check failed: %s", strings.Join(troubles, "; "))
+	}
+	return err
+}
+
+type clusterStatus struct {
+	Nodes []struct {
+		Name         string `json:"name"`
+		State        string `json:"state"`
+		Address      string `json:"address"`
+		Alive        bool   `json:"alive"`
+		Sessions     int    `json:"sessions"`
+		Owned        int    `json:"owned"`
+		VouchedBy    string `json:"vouched_by"`
+		Version      string `json:"version"`
+		KeepRollback bool   `json:"keep_rollback"`
+	} `json:"nodes"`
+	Troubles []string `json:"troubles"`
+	Self     struct {
+		Reason   string `json:"reason"`   // why the node isn't ready; empty if it is
+		WhatsApp string `json:"whatsapp"` // why WhatsApp is unreachable; empty if it is reachable
+	} `json:"self"`
+	Redundancy *redundancyStatus `json:"redundancy"`
+	Rollback   *rollbackStatus   `json:"rollback"`
+	Backup     *backupStatus     `json:"backup"`
+}
+
+func (c clusterStatus) troubles() []string {
+	all := slices.Clone(c.Troubles)
+	if len(all) == 0 && c.Self.Reason != "" {
+		all = append(all, "not ready: "+c.Self.Reason)
+	}
+	if c.Self.WhatsApp != "" {
+		all = append(all, "cannot reach WhatsApp: "+c.Self.WhatsApp)
+	}
+	if r := c.Redundancy; r != nil && r.Expected && r.Survives != nil && !*r.Survives {
+		all = append(all, "the cluster's redundancy is lost")
+	}
+	return all
+}
+
+func (c clusterStatus) print(out io.Writer) error {
+	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "NODE\tSTATE\tALIVE\tADDRESS\tSESSIONS\tOWNED\tVOUCHED BY\tVERSION")
 	sessions, owned := 0, 0
 	var keptBy []string
-	for _, n := range cluster.Nodes {
+	for _, n := range c.Nodes {
 		fmt.Fprintf(table, "%s\t%s\t%v\t%s\t%d\t%d\t%s\t%s\n",
 			n.Name, n.State, n.Alive, n.Address, n.Sessions, n.Owned, n.VouchedBy, cmp.Or(n.Version, "unknown"))
 		sessions, owned = sessions+n.Sessions, owned+n.Owned
@@ -58,29 +90,43 @@ func (c *statusCmd) Run(ctx context.Context, s streams) error {
 			keptBy = append(keptBy, n.Name)
 		}
 	}
-	total := fmt.Sprintf("%d nodes", len(cluster.Nodes))
-	if len(cluster.Nodes) == 1 {
+	total := fmt.Sprintf("%d nodes", len(c.Nodes))
+	if len(c.Nodes) == 1 {
 		total = "1 node"
 	}
 	fmt.Fprintf(table, "%s\t\t\t\t%d\t%d\t\n", total, sessions, owned)
 	if err := table.Flush(); err != nil {
 		return err
 	}
-	if why := cluster.Self.WhatsApp; why != "" {
-		cluster.Troubles = append(cluster.Troubles, "cannot reach WhatsApp: "+why)
+
+	for _, trouble := range c.troubles() {
+		fmt.Fprintln(out, "TROUBLE on the responding node:", trouble)
 	}
-	for _, trouble := range cluster.Troubles {
-		fmt.Fprintln(s.out, "TROUBLE on the responding node:", trouble)
+	if c.Backup != nil {
+		c.Backup.print(out)
 	}
-	if cluster.Rollback != nil {
-		cluster.Rollback.print(s.out, keptBy)
-	} else if len(cluster.Nodes) > 0 && cluster.Nodes[0].Version == "" {
-		fmt.Fprintln(s.out, "Versions and rollback: unknown (the responding node has release 1.0 or older)")
+	if c.Rollback != nil {
+		c.Rollback.print(out, keptBy)
+	} else if len(c.Nodes) > 0 && c.Nodes[0].Version == "" {
+		fmt.Fprintln(out, "Versions and rollback: unknown (the responding node has release 1.0 or older)")
 	}
-	if cluster.Redundancy != nil {
-		cluster.Redundancy.print(s.out)
+	if c.Redundancy != nil {
+		c.Redundancy.print(out)
 	}
 	return nil
+}
+
+type backupStatus struct {
+	GoodAt      string `json:"good_at"`
+	VerifiedAt  string `json:"verified_at"`
+	NotVerified string `json:"not_verified"`
+}
+
+func (b backupStatus) print(out io.Writer) {
+	fmt.Fprintf(out, "Last good backup: %s (last trial restore: %s)\n", cmp.Or(b.GoodAt, "never"), cmp.Or(b.VerifiedAt, "never"))
+	if b.NotVerified != "" {
+		fmt.Fprintln(out, "  - not verified:", b.NotVerified)
+	}
 }
 
 type rollbackStatus struct {
@@ -103,6 +149,7 @@ func (r rollbackStatus) print(out io.Writer, keptBy []string) {
 type redundancyStatus struct {
 	Survives *bool    `json:"survives_machine_loss"`
 	Problems []string `json:"problems"`
+	Expected bool     `json:"expected"`
 }
 
 func (r redundancyStatus) print(out io.Writer) {

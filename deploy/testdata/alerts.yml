@@ -283,3 +283,17 @@ tests:
             exp_annotations:
               summary: "50% of the accounts that should be running are not READY"
               row: "Many accounts are not ready"
+
+  - interval: 1m
+    input_series:
+      - {series: 'session_manager_backup_failing{job="sm", instance="failing"}', values: 1x10}
+      - {series: 'session_manager_backup_failing{job="sm", instance="brief"}', values: 0x7 1x2}
+      - {series: 'session_manager_backup_failing{job="sm", instance="good"}', values: 0x10}
+    alert_rule_test:
+      - alertname: SessionManagerBackupFailing
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: sm, instance: failing}
+            exp_annotations:
+              summary: "The backup of failing is old or has failed its check; run session-manager status"
+              row: "Backup is failing"

@@ -28,3 +28,25 @@ func (s *Store) CountScheduled(ctx context.Context, c ownership.Cliente, from, t
 		int64(c), held, database.Micros(from), database.Micros(to), limit).Scan(&n)
 	return n, s.db.WrapError(err)
 }
+
+// QueuedByKey returns the accounts that have queued items, by the reference to the API key that created the items.
+func (s *Store) QueuedByKey(ctx context.Context) (map[string][]ownership.Cliente, error) {
+	// The first two conditions select the index outbox_items_deadline, which has no finished items.
+	rows, err := s.db.Query(ctx, `SELECT DISTINCT cliente, api_key FROM outbox_items
+		WHERE finished_at = 0 AND message IS NOT NULL AND state = 'queued' AND api_key <> ''`)
+	if err != nil {
+		return nil, s.db.WrapError(err)
+	}
+	defer rows.Close()
+
+	byKey := make(map[string][]ownership.Cliente)
+	for rows.Next() {
+		var c ownership.Cliente
+		var key string
+		if err := rows.Scan(&c, &key); err != nil {
+			return nil, s.db.WrapError(err)
+		}
+		byKey[key] = append(byKey[key], c)
+	}
+	return byKey, s.db.WrapError(rows.Err())
+}

@@ -147,10 +147,11 @@ func (a *app) buildPlacement() {
 	a.health.registerMetrics(a.registry)
 }
 
-// buildMonitoring builds the components that only report: on the cluster's redundancy, and on the database.
+// buildMonitoring builds the components that only report: on the cluster's redundancy, the database and its backup.
 func (a *app) buildMonitoring() {
 	a.redundancy = redundancy.NewMonitor(a.redundancyFacts, a.registry, a.opts.Log)
 	a.storeMetrics = database.NewMetrics(a.store.DB.Pool, a.registry)
+	registerBackupMetrics(a.registry, a.opts.Data)
 }
 
 // retentionStore joins the parts of the store that delete old data.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"time"
 
 	"session-manager/cmd/session-manager/internal/redundancy"
 	"session-manager/node/cluster/etcd"
@@ -22,6 +23,7 @@ type clusterInfo struct {
 	Self       selfInfo          `json:"self"`
 	Redundancy redundancy.Report `json:"redundancy"`
 	Rollback   *rollbackInfo     `json:"rollback,omitempty"` // nil while the node starts
+	Backup     *backupInfo       `json:"backup,omitempty"`   // nil without a backup container
 }
 
 // selfInfo describes the responding node, including details that /readyz and /health hide from unauthenticated callers.
@@ -91,6 +93,11 @@ func (a *app) clusterInfo() clusterInfo {
 	}
 	for _, m := range a.view.Members() {
 		info.Nodes = append(info.Nodes, a.nodeInfo(m, owned[ownership.Process{Node: m.Name, Incarnation: m.Incarnation}], alive[m.Name]))
+	}
+
+	var problem error
+	if info.Backup, problem = readBackupStatus(a.opts.Data, time.Now()); problem != nil {
+		info.Troubles = append(info.Troubles, "backup: "+problem.Error())
 	}
 	return info
 }

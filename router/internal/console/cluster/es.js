@@ -11,8 +11,8 @@ export default {
   "Actions": "Acciones",
   "Activity": "Actividad",
   "Can't check for missing nodes.": "No se puede comprobar si faltan nodos.",
-  "Check --etcd and --store first. If they are correct, start a new generation.":
-    "Revisa primero --etcd y --store. Si son correctos, inicia una nueva generación.",
+  "Check --etcd and --store first. If the database was restored, accept the backup. Otherwise start a new generation.":
+    "Revisa primero --etcd y --store. Si se restauró la base de datos, acepta la copia. Si no, inicia una nueva generación.",
   "Check the connection from this machine to web.whatsapp.com on port 443, or to --proxy.":
     "Revisa la conexión de este servidor a web.whatsapp.com en el puerto 443, o a --proxy.",
   "Cluster": "Clúster",
@@ -37,17 +37,26 @@ export default {
     "Sus cuentas siguen funcionando, pero no puede asumir otras. Si afecta a todos los nodos, no habrá conmutación por error.",
   "Its accounts will move to other nodes without losing data. It won't accept accounts until you return it to service.":
     "Sus cuentas pasarán a otros nodos sin perder datos. No aceptará cuentas hasta que lo vuelvas a poner en servicio.",
+  "Last good backup: {time}": "Última copia de seguridad correcta: {time}",
   "Last seen": "Visto por última vez",
+  "Last trial restore: {time}": "Última restauración de prueba: {time}",
   "Losing a machine now could stop all accounts or lose data.":
     "Perder un servidor ahora podría detener todas las cuentas o causar una pérdida de datos.",
   "Neither etcd nor the database confirms the node's lease, so it has stopped its accounts. It resumes automatically.":
     "El nodo detuvo sus cuentas porque ni etcd ni la base de datos confirman su concesión. Se reanudará automáticamente.",
   "No activity since you opened this page. Account moves and failovers will appear here.":
     "No hubo actividad desde que abriste esta página. Aquí aparecerán las reasignaciones de cuentas y las fallas de nodos.",
+  "No trial restore has succeeded yet.": "Aún no se completó ninguna restauración de prueba.",
   "Node": "Nodo",
   "Nodes": "Nodos",
   "Nodes: {nodes}. Running accounts: {accounts}.": "Nodos: {nodes}. Cuentas activas: {accounts}.",
+  "Put the key back, or cancel the items and queue them again with a valid key.":
+    "Repón la clave, o cancela los mensajes y vuelve a ponerlos en cola con una clave válida.",
+  "Put the key file back from your copy before the node stops.":
+    "Repón el archivo de claves desde tu copia antes de que el nodo se detenga.",
   "Raise the limit or add nodes.": "Aumenta el límite o agrega nodos.",
+  "Read the backup container's log, and check the bucket and the volume's free space.":
+    "Lee el registro del contenedor de copias y revisa el bucket y el espacio libre del volumen.",
   "Redundancy is lost": "Se perdió la redundancia",
   "Redundancy is unknown.": "Se desconoce si hay redundancia.",
   "Repair etcd. The log and /cluster show the cause.": "Repara etcd. El registro y /cluster muestran la causa.",
@@ -55,6 +64,7 @@ export default {
     "Las solicitudes de cuentas nuevas reciben un 503 de inmediato. El nodo reintenta al menos cada 5 s.",
   "Resting": "En pausa",
   "Return to service": "Poner en servicio",
+  "Save the bridge again with a valid key.": "Vuelve a guardar el puente con una clave válida.",
   "Share of accounts on {node}": "Proporción de cuentas en {node}",
   "State": "Estado",
   "The cluster can lose any one machine.": "El clúster tolera la pérdida de cualquiera de sus servidores.",
@@ -74,6 +84,7 @@ export default {
     "La contraseña es incorrecta. Corrige el archivo de la contraseña. El nodo lo vuelve a leer en cada inicio de sesión.",
   "The process, its machine or the network has failed. Other nodes take over its accounts within seconds.":
     "Falló el proceso, su servidor o la red. Otros nodos asumen sus cuentas en segundos.",
+  "There is no good backup yet.": "Aún no hay una copia de seguridad correcta.",
   "This node": "Este nodo",
   "This node isn't responding, so what you see may be out of date.":
     "Este nodo no responde, así que lo que ves puede estar desactualizado.",

@@ -1,6 +1,6 @@
 // The cluster view: its problems, its nodes with their share of the accounts, and a log of changes.
 import {hasStatus, messageOf, request} from "../lib/api.js";
-import {formatCount} from "../lib/format.js";
+import {formatCount, formatDateTime} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
 import {ErrorState, Loading, Notice, PageHeader} from "../lib/ui.js";
@@ -55,6 +55,7 @@ function Health({status: {cluster, missing, missingError}, isStale}) {
       ${t("Nodes: {nodes}. Running accounts: {accounts}.", {nodes: cluster.nodes.length, accounts})}
     <//>`}
     ${!isStale && cluster.redundancy && html`<${Redundancy} report=${cluster.redundancy} />`}
+    ${!isStale && cluster.backup && html`<${Backup} backup=${cluster.backup} />`}
   </div>`;
 }
 
@@ -75,6 +76,15 @@ function Redundancy({report: {survives_machine_loss: survives, expected, problem
     return html`<${Notice} tone=${problems.length ? "warn" : "good"} title=${t("The cluster can lose any one machine.")}>${details}<//>`;
   }
   return expected ? null : html`<${Notice} title=${t("This setup wouldn't survive the loss of a machine.")}>${details}<//>`;
+}
+
+/** @param {{backup: import("#api").Backup}} props */
+function Backup({backup: {good_at: good, verified_at: verified, not_verified: skipped}}) {
+  const title = good ? t("Last good backup: {time}", {time: formatDateTime(good)}) : t("There is no good backup yet.");
+  return html`<${Notice} title=${title}>
+    ${verified ? t("Last trial restore: {time}", {time: formatDateTime(verified)}) : t("No trial restore has succeeded yet.")}
+    <${Causes} causes=${skipped ? [`Not verified: ${skipped}`] : []} />
+  <//>`;
 }
 
 /** @param {{rollback: import("#api").Rollback}} props */

@@ -19,6 +19,7 @@ import {useLoad, useNow} from "../lib/hooks.js";
  * @property {string[]} troubles
  * @property {import("#api").Redundancy} [redundancy]
  * @property {import("#api").Rollback} [rollback]
+ * @property {import("#api").Backup} [backup]
  * @property {{name: string, ready: boolean, reason: string | null, whatsapp: string | null}} self
  */
 

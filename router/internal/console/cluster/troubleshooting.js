@@ -13,7 +13,12 @@ const advice = {
 
 /** Patterns for the problems that a node reports, each with its advice. The first match wins. @type {[RegExp, string][]} */
 const troubles = [
-  [/new-generation/, t("Check --etcd and --store first. If they are correct, start a new generation.")],
+  [/^backup/, t("Read the backup container's log, and check the bucket and the volume's free space.")],
+  [/^master key/, t("Put the key file back from your copy before the node stops.")],
+  [/^outbox/, t("Put the key back, or cancel the items and queue them again with a valid key.")],
+  [/^Chatwoot/, t("Save the bridge again with a valid key.")],
+  [/new-generation/,
+    t("Check --etcd and --store first. If the database was restored, accept the backup. Otherwise start a new generation.")],
   [/old copy/, t("A backup was restored, or --store points to a former primary. Correct --store, or accept the backup.")],
   [/peer TLS/, t("The node is more than one TLS step away from the other nodes, or trusts a different CA.")],
   [/node name .*is in use/, t("Two nodes have the same --node-name. Rename one.")],

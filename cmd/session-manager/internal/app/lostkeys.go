@@ -1,0 +1,93 @@
+package app
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"session-manager/node/ownership"
+	"session-manager/node/store/seal"
+)
+
+// lostKeyInterval is long because each check reads all queued items and all webhooks.
+const lostKeyInterval = time.Minute
+
+// masterKeyError returns why the node couldn't start again with its key file. A running node has the keys in memory.
+func (a *app) masterKeyError() error {
+	if a.opts.StoreKeyFile == "" {
+		return nil
+	}
+
+	masters, err := seal.ReadKeyFile(a.opts.StoreKeyFile)
+	if needed := a.identity.get().Master; err == nil && needed != "" {
+		err = masters.Require(needed)
+	}
+	if err != nil {
+		return fmt.Errorf("the next start would fail, so put --store-key-file back before this node stops: %w", err)
+	}
+	return nil
+}
+
+// watchLostKeys looks for work whose API key is gone, until ctx is done. /cluster shows the last result, because it must respond without
+// the store.
+func (a *app) watchLostKeys(ctx context.Context) {
+	for ctx.Err() == nil {
+		round, cancel := context.WithTimeout(ctx, lostKeyInterval)
+		if accounts, err := a.outboxesWithLostKey(round); err == nil {
+			a.lostItemKeys.Set(accountsError("queued items will fail, because the API key that created them is gone", accounts))
+		}
+		if accounts, err := a.bridgesWithLostKey(round); err == nil {
+			a.lostBridgeKeys.Set(accountsError("agents can't send, because the API key that set up the bridge is gone", accounts))
+		}
+
+		<-round.Done()
+		cancel()
+	}
+}
+
+func (a *app) outboxesWithLostKey(ctx context.Context) (accounts []ownership.Cliente, err error) {
+	byKey, err := a.store.Outbox.QueuedByKey(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	for key, users := range byKey {
+		if revoked, err := a.apiKeys.IsRevoked(ctx, a.store.Keys, key); err != nil {
+			return nil, err
+		} else if revoked {
+			accounts = append(accounts, users...)
+		}
+	}
+	return accounts, nil
+}
+
+func (a *app) bridgesWithLostKey(ctx context.Context) (accounts []ownership.Cliente, err error) {
+	bridges, err := a.store.Webhooks.EnabledBridges(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, w := range bridges {
+		if problem, err := a.apiKeys.BridgeProblem(ctx, a.store.Keys, &w.Chatwoot); err != nil {
+			return nil, err
+		} else if problem != "" {
+			accounts = append(accounts, ownership.Cliente(w.Cliente))
+		}
+	}
+	return accounts, nil
+}
+
+// accountsError returns a problem with the first few accounts that have it, or nil if there are none.
+func accountsError(problem string, accounts []ownership.Cliente) error {
+	const maxListed = 10
+
+	slices.Sort(accounts)
+	switch accounts = slices.Compact(accounts); {
+	case len(accounts) == 0:
+		return nil
+	case len(accounts) > maxListed:
+		return fmt.Errorf("%s; accounts: %d and %d more", problem, accounts[:maxListed], len(accounts)-maxListed)
+	}
+	return fmt.Errorf("%s; accounts: %d", problem, accounts)
+}
