@@ -28,7 +28,7 @@ func TestClusterRecoversFromEtcdDataLoss(t *testing.T) {
 		f.Etcd[0].Kill()
 		f.must(os.RemoveAll(data))
 		f.must(f.Etcd[0].Restart(waitCtx(t)))
-		f.checkEtcdMismatch("if etcd is new or was wiped")
+		f.checkEtcdMismatch("if only etcd is new or was wiped")
 	})
 	t.Run("restored", func(t *testing.T) {
 		t.Parallel()
