@@ -48,7 +48,8 @@ Examples:
 	"move":          {"Move an account to a node and pin it there.", ""},
 	"drain":         {"Move all accounts off a node and keep new ones away.", ""},
 	"new-generation": {"Resume the cluster after etcd lost its data or the database moved.",
-		"Run this when the nodes ask for it: after etcd was wiped or restored from an old snapshot,\nor after a move to another database."},
+		"Run this when the nodes ask for it: after etcd was wiped or restored from an old snapshot,\n" +
+			"or after a move to another database.\nIf the database was restored from a backup, run accept-backup instead."},
 	"backup":        {"Back up a SQLite database while the node runs.", "For Postgres, it prints the pg_dump command to use and fails."},
 	"accept-backup": {"Let the cluster use a database that was restored from a backup.", ""},
 	"resume":        {"End the hold that accept-backup --hold has stored.", "Never run it in a drill: the copy would connect to WhatsApp."},
@@ -186,6 +187,8 @@ var valueDocs = map[string]valueDoc{
 	"accept-backup --hold":        {"", "Connect no account, call no webhook and prune nothing until you run resume.", ""},
 	"accept-backup --keep-outbox": {"", "Leave due outbox items queued instead of failing them. Only for continuous backups.", ""},
 	"accept-backup --yes":         {"", "Confirm that the database was restored on purpose.", ""},
+
+	"status --check": {"", "Exit with 1 if there is any trouble, such as a failing backup.", ""},
 
 	"migrate --store":                {"URL", "The source, as sqlite:FILE.", "SQLite in --data"},
 	"migrate --to":                   {"URL", "An empty database: postgres://USER@HOST/DATABASE.", ""},
