@@ -1,9 +1,10 @@
 # Litestream with its configuration, for the service "backup" of compose-single.yml.
 FROM litestream/litestream:0.5.18
+RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/*
 COPY litestream.yml /etc/
-COPY entrypoint.sh /
+COPY entrypoint.sh checks.sh /
 # A new volume inherits the owner of /data, and a restore is the first to mount it. COPY keeps the modes that the clone's umask has set.
-RUN mkdir /data && chown 65532:65532 /data && chmod a+r /etc/litestream.yml /entrypoint.sh
+RUN mkdir /data && chown 65532:65532 /data && chmod a+r /etc/litestream.yml /entrypoint.sh /checks.sh
 USER 65532:65532
 ENV TMPDIR=/data
 ENTRYPOINT ["/bin/sh", "/entrypoint.sh"]

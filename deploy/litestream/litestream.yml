@@ -5,8 +5,9 @@ logging:
 snapshot:
   interval: 24h
   retention: ${BACKUP_RETENTION}
-heartbeat-url: "${BACKUP_HEARTBEAT_URL}"
-heartbeat-interval: 1m
+socket: # for checks.sh
+  enabled: true
+  path: /dev/shm/litestream.sock
 dbs:
   - path: /data/store.db
     # An erasure is complete only after Litestream's next checkpoint, and its request waits 10 seconds for that.

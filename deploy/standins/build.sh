@@ -71,12 +71,15 @@ if ! have $etcd; then
     build $etcd etcd "$work/etcd"
 fi
 
+# Like the node's base image below, this one already has what our Dockerfile installs, and no package sources.
+case $(label "$litestream") in "" | curl) ;; *) docker image rm -f "$litestream" >/dev/null ;; esac
 if ! have "$litestream"; then
     ../install.sh litestream
     root=$work/litestream
-    bootstrap bookworm "$root" --include=ca-certificates,sqlite3
+    bootstrap bookworm "$root" --include=ca-certificates,sqlite3,curl
+    rm "$root"/etc/apt/sources.list
     cp "$(command -v litestream)" "$root"/usr/local/bin/
-    import "$root" "$litestream" --change "LABEL session-manager.standin=1"
+    import "$root" "$litestream" --change "LABEL session-manager.standin=curl"
     echo "built a stand-in for $litestream"
 fi
 
