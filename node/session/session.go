@@ -100,7 +100,7 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 	s.limits = chatlimit.NewTracker(c, stores.ChatLimits, stores.Events)
 	s.recipients = resolve.NewRecipients(c, stores.Forms, e.numbers, s.limits.Pause)
 	s.newChats = newchat.NewGate(c, stores.NewChats, s.limits, s.recipients)
-	s.optOuts = optout.NewList(c, stores.OptOuts, stores.Events)
+	s.optOuts = optout.NewList(c, stores.OptOuts, stores.Events, stores.Restore.At)
 	s.botPauses = botpause.NewList(c, stores.BotPauses, stores.Events)
 	s.subjects = resolve.NewSubjects(c, stores.Chats)
 	s.rosters = resolve.NewRosters(c, timers, s.subjects)

@@ -10,8 +10,12 @@ import (
 	"session-manager/node/store/seal"
 )
 
-// lostKeyInterval is long because each check reads all queued items and all webhooks.
-const lostKeyInterval = time.Minute
+// Each check for lost keys reads all queued items and all webhooks, so a large database is checked less often.
+const (
+	lostKeyInterval = time.Minute
+	lostKeyPause    = 200 // the pause after a check is at least this many times its duration
+	maxLostKeyPause = time.Hour
+)
 
 // masterKeyError returns why the node couldn't start again with its key file. A running node has the keys in memory.
 func (a *app) masterKeyError() error {
@@ -33,6 +37,7 @@ func (a *app) masterKeyError() error {
 // the store.
 func (a *app) watchLostKeys(ctx context.Context) {
 	for ctx.Err() == nil {
+		start := time.Now()
 		round, cancel := context.WithTimeout(ctx, lostKeyInterval)
 		if accounts, err := a.outboxesWithLostKey(round); err == nil {
 			a.lostItemKeys.Set(accountsError("queued items will fail, because the API key that created them is gone", accounts))
@@ -41,8 +46,12 @@ func (a *app) watchLostKeys(ctx context.Context) {
 			a.lostBridgeKeys.Set(accountsError("agents can't send, because the API key that set up the bridge is gone", accounts))
 		}
 
-		<-round.Done()
 		cancel()
+
+		select {
+		case <-time.After(min(max(lostKeyInterval, lostKeyPause*time.Since(start)), maxLostKeyPause)):
+		case <-ctx.Done():
+		}
 	}
 }
 

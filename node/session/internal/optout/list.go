@@ -43,13 +43,15 @@ type List struct {
 	store  Store
 	events EventStore
 
+	restoredAt time.Time // when the store was last restored from a backup; may be zero
+
 	busy    chan struct{} // capacity 1; held during a change, and guards version
 	version int
 }
 
 // NewList returns the List of an account.
-func NewList(c *conn.Conn, store Store, events EventStore) *List {
-	return &List{conn: c, store: store, events: events, busy: make(chan struct{}, 1)}
+func NewList(c *conn.Conn, store Store, events EventStore, restoredAt time.Time) *List {
+	return &List{conn: c, store: store, events: events, restoredAt: restoredAt, busy: make(chan struct{}, 1)}
 }
 
 // Version waits for a change in progress, and returns a number that grows with each change. Call it before Check, so that a send that

@@ -20,16 +20,20 @@ const (
 	copyWait = time.Hour
 	// copyTime is how long a phone that is online may take to send its copies.
 	copyTime = time.Minute
-	// maxUnreadableAge keeps one lost message from stopping a person's reminders forever.
-	maxUnreadableAge = 7 * 24 * time.Hour
+	// afterRestore is how long unreadable messages count, so that a lost one doesn't stop a person's reminders forever.
+	afterRestore = 7 * 24 * time.Hour
 )
 
 // CheckUnreadable returns sendrules.ErrAwaitingCopy or sendrules.ErrNoCopy if the person with these addresses may have written a keyword
-// that can't be decrypted. After a restore, that applies to everything that was written during the outage. Call it before Check, because
+// that a recent restore has made unreadable, as it does everything that was written during the outage. Call it before Check, because
 // a copy's keyword is applied before the copy is stored.
 func (l *List) CheckUnreadable(ctx context.Context, jids address.Chat) error {
 	now := time.Now()
-	recent, err := l.store.RecentIncoming(ctx, jids, now.Add(-maxUnreadableAge))
+	if now.Sub(l.restoredAt) > afterRestore {
+		return nil
+	}
+
+	recent, err := l.store.RecentIncoming(ctx, jids, now.Add(-afterRestore))
 	if err != nil {
 		return err
 	}
