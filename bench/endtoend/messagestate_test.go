@@ -115,7 +115,7 @@ func TestRejectedChangesLeaveAMessageUnchanged(t *testing.T) {
 
 func TestMessagesHaveTheirLatestReadableContent(t *testing.T) {
 	t.Parallel()
-	f := joinShared(t, cluster.SQLite, 1).withOutbox()
+	f := startCluster(t, 1, oneNode(cluster.SQLite)).withOutbox() // a shared referee would blame other tests for the unreadable edit
 	const edit = `{"protocolMessage":{"type":"MESSAGE_EDIT","key":{"fromMe":true,"ID":%q},"editedMessage":%s}}`
 	want := func(id, part string) {
 		t.Helper()

@@ -16,6 +16,7 @@ import (
 var unstoredFields = []string{
 	".UnlessBotPaused",          // the outbox rejects it
 	".QueuedAsReply", ".SentBy", // they have columns
+	".HashedTexts",         // the item has the hash itself
 	".VotedFor",            // the session sets it
 	".Choices.SharedSince", // only the Cloud API sets it
 	".Of.OwnOnly",          // it is set only in ReplyTo
