@@ -1,4 +1,8 @@
 # One node with SQLite, for Docker Compose, Portainer or Coolify. See docs/server.md.
+x-logging: &logging
+  driver: json-file
+  options: {max-size: 20m, max-file: "3"}
+
 services:
   session-manager:
     image: session-manager:local
@@ -6,6 +10,7 @@ services:
       context: ${CLONE_ROOT:-..}
       dockerfile: deploy/Dockerfile
     restart: unless-stopped
+    logging: *logging
     ports: ["${PUBLIC_ADDRESS:-127.0.0.1:3001}:3001"]
     environment:
       SESSION_MANAGER_LISTEN: 0.0.0.0:3001
@@ -13,6 +18,7 @@ services:
       # If the variable is empty, the first start writes a random key to the file.
       SESSION_MANAGER_ADMIN_KEY: ${ADMIN_KEY:-}
       SESSION_MANAGER_ADMIN_KEY_FILE: /data/admin_key
+      SESSION_MANAGER_API_KEY: ${ADMIN_KEY:-} # for commands in the container, such as status
       SESSION_MANAGER_PUBLIC_URL: ${PUBLIC_URL:-}
       SESSION_MANAGER_KEEP_ROLLBACK: ${KEEP_ROLLBACK:-false}
       MASTER_KEYS: ${MASTER_KEYS:-}
@@ -23,6 +29,7 @@ services:
       - /bin/sh
       - -ec
       - |
+        chmod o= /data 2>/dev/null || true # a new volume is readable by everyone, which the node warns about
         if [ -n "$$MASTER_KEYS" ]; then
           export SESSION_MANAGER_STORE_KEY_FILE=/keys/master
           (umask 077 && echo "$$MASTER_KEYS" | tr ':,' ' \n' >/keys/master)
@@ -34,7 +41,7 @@ services:
         exec /session-manager "$$@"
       - session-manager
     command: [serve]
-    tmpfs: ["/keys:mode=1777"]
+    tmpfs: ["/keys:uid=65532"] # the node must own it, because a restart can reset its mode to 0755
     volumes: ["data:/data"]
     read_only: true
     cap_drop: [ALL]
@@ -52,6 +59,7 @@ services:
     image: session-manager-caddy:local
     build: ${CLONE_ROOT:-..}/deploy/caddy
     restart: unless-stopped
+    logging: *logging
     ports: ["80:80", "443:443"]
     environment:
       DOMAIN: ${DOMAIN:-}
@@ -68,6 +76,7 @@ services:
     image: session-manager-backup:local
     build: ${CLONE_ROOT:-..}/deploy/litestream
     restart: unless-stopped
+    logging: *logging
     environment:
       BACKUP_URL: ${BACKUP_URL:-}
       BACKUP_ENDPOINT: ${BACKUP_ENDPOINT:-}

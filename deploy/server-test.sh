@@ -50,7 +50,7 @@ block() {
 manual() {
     commands=$(block "$@" | sed -E "s#docker compose -p ([a-z-]*) -f [^ ]*#$program -p $PROJECT-\1 $files#
         s#(docker stop|docker rm|-v) session-manager(-data)?([ :])#\1 $PROJECT-plain\3#g; s#session-manager_data#$PROJECT-&#
-        s#session-manager:local#$image#; s#:3002#:0#; s# exec # exec -T #; s# --pull##; /^git pull/d")
+        s#session-manager:local#$image#; s#:3002#:0#; s# exec (-T )?# exec -T #; s# --pull##; /^git pull/d")
     eval "${commands:?}" </dev/null || fail "block $3 of \"$2\" failed"
 }
 
@@ -61,6 +61,7 @@ has_logged() { docker logs "$(container session-manager "$1")" 2>&1 | grep -qF "
 request() { curl -fs -m 300 --noproxy '*' --cacert root.crt --connect-to "$domain::$caddy:" "$@"; }
 api() { path=$1; shift; request "$url$path" -H "X-API-Key: $key" -H 'X-Cliente-Id: 51' "$@"; }
 shows() { api "$1" | grep -qF "$2"; }
+is_healthy() { (manual server "Check it" 1) >/dev/null 2>&1; }
 emulator() { path=$1; shift; curl -fs "http://$emulator:4000$path" "$@"; }
 write() { emulator /phones/$contact/messages -o /dev/null -d "{\"to\":\"$account\",\"text\":\"$1\"}"; }
 has_arrived() { emulator /phones/$contact/inbox | grep -qF "$1"; }
@@ -147,6 +148,15 @@ for service in session-manager caddy backup; do
         grep -s VmHWM "/proc/$process/status" || true
     done | awk -v service=$service '{ sum += $2 } END { printf "peak memory of %s: %d MiB\n", service, sum / 1024 }'
 done
+
+echo "-- restart the same containers, as a reboot does"
+project session-manager restart
+use_https
+want_delivery "after the restart"
+! has_logged session-manager "accessible to other users" || fail "the node warns about its files' modes"
+
+echo "-- check the server"
+await "status --check" is_healthy
 
 echo "-- upgrade"
 previous=$(container session-manager session-manager)
