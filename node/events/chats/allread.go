@@ -10,7 +10,7 @@ import (
 // WithMessagesRead returns a Log in which no message is unread. The missed calls of WithCalls still can be.
 func WithMessagesRead(log Log) Log {
 	if withCalls, ok := log.(logWithCalls); ok {
-		return WithCalls(logWithMessagesRead{withCalls.Log})
+		return WithCalls(WithMessagesRead(withCalls.Log))
 	}
 	return logWithMessagesRead{log}
 }

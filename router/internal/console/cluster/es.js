@@ -37,7 +37,7 @@ export default {
     "Sus cuentas siguen funcionando, pero no puede asumir otras. Si afecta a todos los nodos, no habrá conmutación por error.",
   "Its accounts will move to other nodes without losing data. It won't accept accounts until you return it to service.":
     "Sus cuentas pasarán a otros nodos sin perder datos. No aceptará cuentas hasta que lo vuelvas a poner en servicio.",
-  "Last good backup: {time}": "Última copia de seguridad correcta: {time}",
+  "Last good backup: {time}.": "Última copia de seguridad correcta: {time}.",
   "Last seen": "Visto por última vez",
   "Last trial restore: {time}": "Última restauración de prueba: {time}",
   "Losing a machine now could stop all accounts or lose data.":

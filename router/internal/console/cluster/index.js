@@ -80,7 +80,7 @@ function Redundancy({report: {survives_machine_loss: survives, expected, problem
 
 /** @param {{backup: import("#api").Backup}} props */
 function Backup({backup: {good_at: good, verified_at: verified, not_verified: skipped}}) {
-  const title = good ? t("Last good backup: {time}", {time: formatDateTime(good)}) : t("There is no good backup yet.");
+  const title = good ? t("Last good backup: {time}.", {time: formatDateTime(good)}) : t("There is no good backup yet.");
   return html`<${Notice} title=${title}>
     ${verified ? t("Last trial restore: {time}", {time: formatDateTime(verified)}) : t("No trial restore has succeeded yet.")}
     <${Causes} causes=${skipped ? [`Not verified: ${skipped}`] : []} />
