@@ -10,7 +10,7 @@ import (
 func TestValuesOfOtherTypesLoseNothing(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	f.exec(f.from, `DELETE FROM search_terms; DELETE FROM messages; DELETE FROM events;
+	f.exec(f.from, `DELETE FROM search_terms; DELETE FROM missed_calls; DELETE FROM messages; DELETE FROM events;
 		INSERT INTO events (cliente, sequence, id, event, identity, happened_at, payload, message, node, generation, revision, created_at) VALUES
 			(1, 1, '', '', NULL, 0, CAST('ñ' AS BLOB), 'text' || char(0) || 'after', '', 0, 0, 0),
 			(1, 2, '', '', '', -9223372036854775808, x'', x'', '', 0, 0, 0),
