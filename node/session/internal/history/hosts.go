@@ -13,7 +13,8 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// deleteTimeout is short, because the next chunk waits, and WhatsApp deletes the file by itself after a few weeks.
+// deleteTimeout limits the request that deletes an imported chunk from the media hosts. It is short because the request delays the next
+// import. A timeout is harmless, since the file expires after a few weeks.
 const deleteTimeout = 3 * time.Second
 
 var errAwaitingReupload = errors.New("the media hosts have lost the chunk, and the phone was asked to upload it again")
