@@ -110,6 +110,7 @@ type Operator interface {
 // Stores are the parts of the store that routes use. Either all fields are set, or none.
 type Stores struct {
 	Settings api.SettingsStore
+	Plans    api.PlanStore
 	Contacts contacts.ContactStore
 	LIDs     contacts.LIDStore
 	People   contacts.DataStore

@@ -58,6 +58,7 @@ func (r *Router) newHandlers() {
 		HasKeys:        cfg.Keys.NamesAccount,
 		ActionByNumber: func(n uint8) *call.Action { return r.table.ByNumber(n) },
 		Settings:       func() api.SettingsStore { return cfg.Stores().Settings },
+		Plans:          func() api.PlanStore { return cfg.Stores().Plans },
 		OptOuts:        func() api.OptOutStore { return cfg.Stores().OptOuts },
 		Erasures:       func() api.Erasures { return cfg.Stores().Erasures },
 		Searcher:       func() api.Searcher { return cfg.Stores().Search },

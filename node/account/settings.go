@@ -51,6 +51,9 @@ type Settings struct {
 	// The store sets these fields, and callers can't.
 	HasOptOuts   bool `json:"-"` // the opt-out list may have entries
 	HasBotPauses bool `json:"-"` // the bot may be paused in some chat
+
+	// Plan has a table of its own, and is read with the settings.
+	Plan Plan `json:"-"`
 }
 
 // SettingTable lists the settings that callers can change, in the order of the response. Parsing, validation, the manual and the OpenAPI

@@ -70,6 +70,8 @@ var (
 	SessionNotReady = add("SESSION_NOT_READY", 409, "", "The account's state doesn't allow this request; `message` names the state")
 	SessionStopped  = add("SESSION_STOPPED", 409, "The account is stopped; call POST /session/start to start it",
 		"The account is stopped; call `POST /session/start`")
+	AccountSuspended = add("ACCOUNT_SUSPENDED", 403, "The account is suspended; contact your provider",
+		"An operator has suspended the account with `PATCH /session/plan`")
 	OnHold = add("ON_HOLD", 503, "The database was restored and is on hold until an operator runs session-manager resume",
 		"The database was restored with `--hold`, so no account connects and no webhook is called")
 	SessionBusy = add("SESSION_BUSY", 503, "Too many concurrent requests for this account; retry",

@@ -82,6 +82,7 @@ type Store struct {
 
 	Accounts    *admin.Accounts
 	Keys        *admin.Keys
+	Plans       *admin.Plans
 	Audit       *admin.AuditLog
 	Quarantine  *admin.QuarantineStore
 	Versions    *admin.Versions
@@ -167,6 +168,7 @@ func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.
 	s.Accounts = admin.NewAccounts(db, s.Webhooks)
 	s.Counters, s.Nodes, s.Problems = overview.NewCounters(db), overview.NewNodes(db), overview.NewProblems(db)
 	s.Versions = admin.NewVersions(db, members, s.Nodes, s.Audit)
+	s.Plans = admin.NewPlans(db, s.Versions)
 	s.Exporter = dump.NewExporter(db, keyring, s.Contacts)
 	return s
 }

@@ -40,6 +40,7 @@ type Handler struct {
 
 	Sessions func() Sessions
 	Settings func() SettingsStore
+	Plans    func() PlanStore // returns nil while this node is starting
 	Sends    func() Sends
 	ChatLog  func() chats.Log
 	Searcher func() Searcher
@@ -71,7 +72,7 @@ type Handler struct {
 // Routes returns this package's rows of the route table.
 func (h *Handler) Routes() []call.Action {
 	return slices.Concat(
-		h.statusRoutes(), h.sessionRoutes(), h.settingsRoutes(), h.qrRoutes(), h.pairingRoutes(), h.hubRoutes(),
+		h.statusRoutes(), h.sessionRoutes(), h.settingsRoutes(), h.planRoutes(), h.qrRoutes(), h.pairingRoutes(), h.hubRoutes(),
 		h.sendRoutes(), h.messageRoutes(), h.chatRoutes(), h.searchRoutes(), h.callRoutes(), h.optOutRoutes(), h.limitRoutes(),
 		h.historyRoutes(), h.botPauseRoutes(), h.orderRoutes(),
 	)

@@ -8,6 +8,7 @@ package call
 
 import (
 	"cmp"
+	"net"
 	"slices"
 	"time"
 
@@ -33,6 +34,8 @@ type Request struct {
 
 	// Credential is the API key or link token that the caller presented, for actions with NeedsCredential. It is not forwarded.
 	Credential string
+	// From is the address of the caller, for actions with Audited. It is not forwarded.
+	From string
 	// Caller runs nested requests, for actions with Nests. It is not forwarded.
 	Caller Caller
 	// Chats holds, sorted, all addresses of the chats that the caller's key is limited to, or nil if there is no limit. Package chatscope
@@ -169,4 +172,13 @@ func (req *Request) KeyName() string {
 		return req.Arg(keyNameArg)
 	}
 	return req.Grant.Name
+}
+
+// AuditCaller returns the fields of an audit entry that identify the request, for an entry that the store writes itself.
+func (req *Request) AuditCaller() account.AuditEntry {
+	entry := account.AuditEntry{Key: req.KeyName(), From: req.From, Cliente: int64(req.Cliente), RequestID: req.RequestID}
+	if host, _, err := net.SplitHostPort(req.From); err == nil {
+		entry.From = host
+	}
+	return entry
 }

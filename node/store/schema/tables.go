@@ -58,6 +58,8 @@ var Tables = []Table{
 	// Only the proxy inside the JSON is secret.
 	{Name: "settings", Key: "cliente", Account: "cliente", Bounded: true, ErasedBy: lastTransaction,
 		Person: Fate{By: "purge.Account.unwatch"}, Number: None, Content: None, Secret: []string{"settings"}},
+	{Name: "plans", Key: "cliente", Account: "cliente", Bounded: true, Kept: "a tenant must not shed a plan by deleting the account",
+		Person: None, Number: None, Content: None},
 	{Name: "erased_people", Key: "cliente, hash", Account: "cliente", Bounded: true, ErasedBy: cascade,
 		Person: Fate{Kept: "hashes of the addresses keep imports from bringing the person back"}, Number: None, Content: None},
 	{Name: "link_tokens", Account: "cliente", ErasedBy: cascade, Person: None, Number: None, Content: None, Expiry: swept},

@@ -100,22 +100,25 @@ func (c *Cache) ReadLocked(ctx context.Context) (account.Settings, error) {
 	return c.fill(set), nil
 }
 
-// Restore fills the cache from the JSON array that was read with the device: [settings, has_opt_outs, has_bot_pauses, no_recover_missed].
-func (c *Cache) Restore(ctx context.Context, data sql.NullString) (err error) {
-	var set account.Settings
+// Restore fills the cache from the JSON array that was read with the device: settings, has_opt_outs, has_bot_pauses, no_recover_missed
+// and PlanColumns. The columns of a missing row are null.
+func (c *Cache) Restore(ctx context.Context, data sql.NullString) error {
+	var optOuts, botPauses, noRecovery int
+	var plan PlanRow
+	text := "{}"
+	row := append([]any{&text, &optOuts, &botPauses, &noRecovery}, plan.Fields()...)
 	if data.Valid {
-		var row [4]any
 		if err := json.Unmarshal([]byte(data.String), &row); err != nil {
 			return err
 		}
-		text, _ := row[0].(string)
-		if set, err = decode(ctx, c.guard.Sealer, set, text); err != nil {
-			return err
-		}
-		set.HasOptOuts = row[1] == 1.0
-		set.HasBotPauses = row[2] == 1.0
-		set.NoRecoverMissed = row[3] == 1.0
 	}
+
+	columns := account.Settings{HasOptOuts: optOuts == 1, HasBotPauses: botPauses == 1, NoRecoverMissed: noRecovery == 1, Plan: plan.Plan()}
+	set, err := decode(ctx, c.guard.Sealer, columns, text)
+	if err != nil {
+		return err
+	}
+
 	c.fill(set)
 	return nil
 }

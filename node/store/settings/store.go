@@ -2,8 +2,6 @@ package settings
 
 import (
 	"context"
-	"database/sql"
-	"errors"
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
@@ -31,10 +29,7 @@ func (s *Store) Settings(ctx context.Context, c ownership.Cliente) (account.Sett
 
 func read(ctx context.Context, db *database.Client, sealer *seal.Sealer, c ownership.Cliente) (account.Settings, error) {
 	columns, text, err := readRow(ctx, db, c)
-	switch {
-	case errors.Is(err, sql.ErrNoRows):
-		return columns, nil
-	case err != nil:
+	if err != nil {
 		return columns, err
 	}
 	return decode(ctx, sealer, columns, text)
@@ -42,8 +37,14 @@ func read(ctx context.Context, db *database.Client, sealer *seal.Sealer, c owner
 
 // readRow returns the settings that have their own columns, and the JSON of the others.
 func readRow(ctx context.Context, db *database.Client, c ownership.Cliente) (columns account.Settings, text string, err error) {
-	const query = "SELECT settings, label, no_recover_missed, has_opt_outs, has_bot_pauses FROM settings WHERE cliente = $1"
-	err = db.QueryRow(ctx, query, int64(c)).Scan(&text, &columns.Label, &columns.NoRecoverMissed, &columns.HasOptOuts, &columns.HasBotPauses)
+	const query = `SELECT COALESCE(settings, '{}'), COALESCE(label, ''), no_recover_missed IS TRUE, has_opt_outs IS TRUE,
+			has_bot_pauses IS TRUE, ` + PlanColumns + `
+		FROM (SELECT 1) AS one LEFT JOIN settings s ON s.cliente = $1 LEFT JOIN plans p ON p.cliente = $1`
+
+	var plan PlanRow
+	fields := []any{&text, &columns.Label, &columns.NoRecoverMissed, &columns.HasOptOuts, &columns.HasBotPauses}
+	err = db.QueryRow(ctx, query, int64(c)).Scan(append(fields, plan.Fields()...)...)
+	columns.Plan = plan.Plan()
 	return columns, text, err
 }
 
@@ -56,7 +57,7 @@ func Lock(ctx context.Context, db *database.Client, c ownership.Cliente) error {
 }
 
 // ChangeSettings applies change to an account's settings while they are locked, and returns the result. If change fails,
-// nothing is stored and its error is returned. change may be called more than once, and can't alter HasOptOuts or HasBotPauses.
+// nothing is stored and its error is returned. change may be called more than once, and can't alter HasOptOuts, HasBotPauses or Plan.
 func (s *Store) ChangeSettings(
 	ctx context.Context, c ownership.Cliente, change func(*account.Settings) error,
 ) (set account.Settings, err error) {
@@ -88,6 +89,7 @@ func (s *Store) ChangeSettings(
 		}
 		set.HasOptOuts = columns.HasOptOuts
 		set.HasBotPauses = columns.HasBotPauses
+		set.Plan = columns.Plan
 
 		text, err := encode(w, previous, set)
 		if err != nil {

@@ -126,6 +126,10 @@ func (s *Server) readAndServe(ctx *fasthttp.RequestCtx, req *call.Request) (resp
 	} else if ctx.Request.IsBodyStream() {
 		ctx.Request.ResetBody() // fasthttp discards it
 	}
+
+	if action.Flags&call.Audited != 0 {
+		req.From = callerAddress(ctx, s.cfg.TrustedProxies)
+	}
 	if resp = s.cfg.Serve(req); resp.Status == codes.Forbidden.Status && resp.MissingScopes != 0 {
 		s.rejections.add(ctx, req, "API key lacks permission", "cliente", req.Cliente, "scope", resp.MissingScopes.String())
 	}

@@ -40,7 +40,7 @@ func (b *backend) Stores() router.Stores {
 		Links: a.store.Links, Revocations: a.store.Keys, BotPauses: a.store.BotPauses, People: a.store.Eraser,
 		Outbox: a.store.Outbox, OptOuts: a.store.OptOuts, Addresses: a.store.Contacts, Batches: a.batches,
 		Erasures: erasures{a.store.Eraser, a.webhooks.Registry, a.search, a.store.Counters}, Search: a.search,
-		Archive: a.store.Events, Retention: a.eventsRetention,
+		Archive: a.store.Events, Retention: a.eventsRetention, Plans: a.store.Plans,
 		Overviews: a, Chatwoot: chatwoot.Stores{Bridge: a.bridge, Records: a.store.Bridges, Webhooks: a.webhooks.Registry},
 	}
 }

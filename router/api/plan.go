@@ -1,0 +1,153 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"time"
+
+	"go.mau.fi/util/ptr"
+
+	"session-manager/node/account"
+	"session-manager/node/codes"
+	"session-manager/node/ownership"
+	"session-manager/router/call"
+	"session-manager/router/internal/jsonbody"
+	"session-manager/router/internal/rest"
+	"session-manager/router/keys"
+)
+
+// The bounds of a plan. The lower ones catch a mistaken unit, such as days or megabytes, before it deletes an account's messages.
+const (
+	minPlanRetention = time.Hour
+	maxPlanRetention = 10 * 365 * 24 * time.Hour
+	minPlanStorage   = 1 << 20
+	maxPlanStorage   = 1 << 50
+	maxPlanNewChats  = 100_000
+)
+
+func (h *Handler) planRoutes() []call.Action {
+	return []call.Action{
+		{Name: "sessions", Route: "GET /session/plan", Scope: keys.Read, Local: h.showPlan},
+		{Name: "settings", Route: "PATCH /session/plan", Scope: keys.Operator, Flags: call.HasBody | call.Audited | call.Repeatable,
+			Local: h.changePlan},
+	}
+}
+
+// PlanStore changes the plans of accounts. SettingsStore reads them.
+type PlanStore interface {
+	ChangePlan(ctx context.Context, c ownership.Cliente, caller account.AuditEntry, change func(*account.Plan)) (account.Plan, error)
+}
+
+// planBody is the JSON form of a plan.
+type planBody struct {
+	Suspended         bool    `json:"suspended"`
+	SuspendedAt       *string `json:"suspended_at"`
+	RetentionSeconds  *int64  `json:"retention_seconds"`
+	StorageBytes      *int64  `json:"storage_bytes"`
+	MinSendPaceMillis *int64  `json:"min_send_pace_ms"`
+	MaxNewChatsPerDay *int64  `json:"max_new_chats_per_day"`
+}
+
+func planOf(p account.Plan) planBody {
+	return planBody{
+		Suspended:         p.Suspended,
+		SuspendedAt:       rest.TimeOrNull(p.SuspendedAt),
+		RetentionSeconds:  ptr.NonZero(p.RetentionSeconds),
+		StorageBytes:      ptr.NonZero(p.StorageBytes),
+		MinSendPaceMillis: ptr.NonZero(p.MinSendPaceMillis),
+		MaxNewChatsPerDay: ptr.NonZero(p.MaxNewChatsPerDay),
+	}
+}
+
+// showPlan handles GET /session/plan. The account need not exist.
+func (h *Handler) showPlan(ctx context.Context, req *call.Request) call.Response {
+	store := h.Settings()
+	if store == nil {
+		return rest.RejectError(h.Log, req, rest.ErrStarting)
+	}
+
+	set, err := store.Settings(ctx, req.Cliente)
+	if err != nil {
+		return rest.RejectError(h.Log, req, err)
+	}
+	return call.JSON(http.StatusOK, planOf(set.Plan))
+}
+
+// changePlan handles PATCH /session/plan.
+func (h *Handler) changePlan(ctx context.Context, req *call.Request) call.Response {
+	store := h.Plans()
+	if store == nil {
+		return rest.RejectError(h.Log, req, rest.ErrStarting)
+	}
+
+	patch, err := jsonbody.Object(req.Body)
+	if err == nil {
+		err = h.applyPlanPatch(&account.Plan{}, patch)
+	}
+	if err != nil {
+		return req.Reject(codes.InvalidRequest, err.Error())
+	}
+
+	plan, err := store.ChangePlan(ctx, req.Cliente, req.AuditCaller(), func(plan *account.Plan) {
+		_ = h.applyPlanPatch(plan, patch) // the patch is valid
+	})
+	if err != nil {
+		return rest.RejectError(h.Log, req, err)
+	}
+
+	resp := call.JSON(http.StatusOK, planOf(plan))
+	if h.IsOwned(req.Cliente) && !h.applySettings(req) || h.WakeOutbox(ctx, req.Cliente) != nil {
+		resp = req.Reject(codes.SettingsNotApplied)
+	}
+	resp.Audit.Changed = slices.Sorted(maps.Keys(patch))
+	return resp
+}
+
+// applyPlanPatch sets the fields that patch has. Its errors don't depend on plan.
+func (h *Handler) applyPlanPatch(plan *account.Plan, patch map[string]json.RawMessage) (err error) {
+	for name, value := range patch {
+		switch name {
+		case "suspended":
+			plan.Suspended = false
+			if json.Unmarshal(value, &plan.Suspended) != nil {
+				err = fmt.Errorf("%s must be true or false", name)
+			}
+		case "retention_seconds":
+			plan.RetentionSeconds, err = h.parsePlanRetention(name, value)
+		case "storage_bytes":
+			plan.StorageBytes, err = parsePlanLimit(name, value, minPlanStorage, maxPlanStorage)
+		case "min_send_pace_ms":
+			plan.MinSendPaceMillis, err = parsePlanLimit(name, value, 0, account.MaxSendPace.Milliseconds())
+		case "max_new_chats_per_day":
+			plan.MaxNewChatsPerDay, err = parsePlanLimit(name, value, 1, maxPlanNewChats)
+		case "suspended_at", "losses": // callers may send a response back
+		default:
+			err = fmt.Errorf("unknown field %q: use suspended, retention_seconds, storage_bytes, min_send_pace_ms or max_new_chats_per_day", name)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (h *Handler) parsePlanRetention(name string, value json.RawMessage) (int64, error) {
+	seconds, err := parsePlanLimit(name, value, int64(minPlanRetention.Seconds()), int64(maxPlanRetention.Seconds()))
+	if ofNode := int64(h.Retention().Seconds()); err == nil && ofNode > 0 && seconds > ofNode {
+		err = fmt.Errorf("%s can't exceed the node's --events-retention, which is %d seconds", name, ofNode)
+	}
+	return seconds, err
+}
+
+// parsePlanLimit parses a number from lowest to highest. It returns 0 for null.
+func parsePlanLimit(name string, value json.RawMessage, lowest, highest int64) (int64, error) {
+	var n *int64
+	if json.Unmarshal(value, &n) != nil || n != nil && (*n < lowest || *n > highest) {
+		return 0, fmt.Errorf("%s must be a whole number from %d to %d, or null for the node's default", name, lowest, highest)
+	}
+	return ptr.Val(n), nil
+}
