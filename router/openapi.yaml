@@ -89,6 +89,10 @@ paths:
           description: Return only the accounts in this state.
           schema: {$ref: "#/components/schemas/AccountState"}
         - {name: owner, in: query, description: Return only the accounts that this node runs., schema: {type: string}}
+        - name: invited
+          in: query
+          description: Return the IDs that are set up but were never linked instead, each with its `setup`.
+          schema: {type: boolean, default: false}
         - {$ref: "#/components/parameters/PageLimit"}
         - {$ref: "#/components/parameters/PageCursor"}
       responses:
@@ -6539,6 +6543,17 @@ components:
             When WhatsApp is expected to unlink an account that is offline: 30 days after it last showed itself as online.
             WhatsApp also unlinks it once the phone has been offline for 14 days.
         label: {type: [string, "null"], description: "Your own name for the account, of up to 100 characters."}
+        setup: {$ref: "#/components/schemas/AccountSetup"}
+    AccountSetup:
+      type: object
+      description: What an ID that was never linked already has. Present only with `invited=true`.
+      required: [settings, api_key, webhook, linking_url, plan]
+      properties:
+        settings: {type: boolean, description: Whether it has a label or another setting.}
+        api_key: {type: boolean, description: Whether an unexpired API key lists it. Keys for all accounts don't count.}
+        webhook: {type: boolean, description: Whether it has a webhook of its own.}
+        linking_url: {type: boolean, description: Whether it has an unexpired linking URL.}
+        plan: {type: boolean, description: Whether it has a plan.}
     AccountDetails:
       description: An account, with its linking progress, queues, webhook health and storage.
       allOf:

@@ -55,7 +55,7 @@ func (r *Router) newHandlers() {
 		Converters:     cfg.Converters,
 		BotPauses:      func() api.BotPauseStore { return cfg.Stores().BotPauses },
 		Retention:      func() time.Duration { return cfg.Stores().Retention },
-		HasKeys:        cfg.Keys.NamesAccount,
+		Keys:           cfg.Keys,
 		ActionByNumber: func(n uint8) *call.Action { return r.table.ByNumber(n) },
 		Settings:       func() api.SettingsStore { return cfg.Stores().Settings },
 		Plans:          func() api.PlanStore { return cfg.Stores().Plans },

@@ -36,6 +36,13 @@ func (w *fixture) List(
 	return found, 0, nil
 }
 
+// Invited returns no accounts.
+func (w *fixture) Invited(
+	context.Context, *keys.File, ownership.Cliente, int, func(*api.Account) bool,
+) ([]api.Account, ownership.Cliente, error) {
+	return nil, 0, nil
+}
+
 // Get returns one of the accounts of List.
 func (w *fixture) Get(ctx context.Context, c ownership.Cliente) (api.Account, account.Queues, bool, error) {
 	found, _, err := w.List(ctx, 0, 9, func(a *api.Account) bool { return a.Cliente == c })

@@ -21,6 +21,17 @@ type Record struct {
 	// Incarnation is empty if there is no snapshot yet.
 	Last        Snapshot
 	Incarnation string
+
+	Setup *Setup // nil except in the list of invited accounts
+}
+
+// Setup is what an ID has before it is linked. It will apply to whichever phone is linked.
+type Setup struct {
+	Settings   bool `json:"settings"`
+	APIKey     bool `json:"api_key"`
+	Webhook    bool `json:"webhook"`
+	LinkingURL bool `json:"linking_url"`
+	Plan       bool `json:"plan"`
 }
 
 // Queues counts an account's pending and failed work.

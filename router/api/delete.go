@@ -79,7 +79,7 @@ func withWarning(resp call.Response, warning string) call.Response {
 // deleteAndCheckKeys handles DELETE /session on the node that received it. The warning names no key, because only operators may list them.
 func (h *Handler) deleteAndCheckKeys(ctx context.Context, req *call.Request) call.Response {
 	resp := h.deleteIfExists(ctx, req)
-	if resp.Status == http.StatusNoContent && h.HasKeys(req.Cliente) {
+	if resp.Status == http.StatusNoContent && h.Keys.NamesAccount(req.Cliente) {
 		return withWarning(resp, keysNotRevoked)
 	}
 	return resp

@@ -24,6 +24,7 @@ import (
 	"session-manager/node/media/convert"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
+	"session-manager/router/keys"
 )
 
 // Handler serves the routes of tenants. Functions that return a dependency return nil while the node is starting.
@@ -53,8 +54,8 @@ type Handler struct {
 	// Exists reports whether an account exists, and IsOwned whether it has an owner.
 	Exists  func(ctx context.Context, c ownership.Cliente) (bool, error)
 	IsOwned func(c ownership.Cliente) bool
-	// HasKeys reports whether an API key names an account.
-	HasKeys func(c ownership.Cliente) bool
+	// Keys is nil if this node requires no API keys.
+	Keys *keys.File
 	// Person returns the JID for a phone number or JID in a request, or account.ErrInvalidRecipient.
 	Person func(text string) (jid string, err error)
 	// Chat is like Person, but accepts groups and returns all JIDs that the text may mean, the likeliest first.

@@ -26,7 +26,7 @@ func (h *Handler) sessionRoutes() []call.Action {
 		known   = command | call.MustExist
 	)
 	return []call.Action{
-		{Name: "sessions", Route: "GET /sessions", Scope: keys.Read, Account: call.NoAccount, Query: "limit cursor state owner",
+		{Name: "sessions", Route: "GET /sessions", Scope: keys.Read, Account: call.NoAccount, Query: "limit cursor state owner invited",
 			Local: h.ListSessions},
 		{Name: "sessions", Route: "GET /session", Scope: keys.Read, Local: h.ShowSession},
 		{Name: "start", Route: "POST /session/start", Scope: keys.Control, Number: 10, Flags: command, Owner: h.Command(&account.Start{})},
@@ -61,6 +61,8 @@ type accountBody struct {
 	// OfflineSince and LinkedUntil are set for a paired account that is not connected.
 	OfflineSince *string `json:"offline_since,omitempty"`
 	LinkedUntil  *string `json:"linked_until,omitempty"` // when WhatsApp will unlink the device
+
+	Setup *account.Setup `json:"setup,omitempty"`
 }
 
 // ErrorSummary is the JSON form of an error that is part of a successful response.
@@ -81,7 +83,7 @@ func accountOf(a *Account) accountBody {
 	snap := &a.Snapshot
 	b := accountBody{
 		Cliente: a.Cliente, State: snap.State, Name: rest.OrNull(snap.Name), Owner: rest.OrNull(a.Owner), Epoch: rest.OrNull(a.Epoch),
-		ConnectedAt: rest.TimeOrNull(snap.ConnectedAt), Desired: account.Running, Label: rest.OrNull(a.Label),
+		ConnectedAt: rest.TimeOrNull(snap.ConnectedAt), Desired: account.Running, Label: rest.OrNull(a.Label), Setup: a.Setup,
 	}
 	if snap.Stopped {
 		b.Desired = account.Stopped
@@ -188,6 +190,8 @@ type Account struct {
 	Owner string // name of the owning node, if any
 	Epoch string // ownership epoch, if there is an owner
 
+	Setup *account.Setup // set only by Sessions.Invited
+
 	// The fields below are set only by Sessions.Get.
 	Storage   account.Storage
 	History   account.HistoryImport
@@ -274,6 +278,10 @@ type Sessions interface {
 	List(
 		ctx context.Context, after ownership.Cliente, limit int, want func(*Account) bool,
 	) (found []Account, next ownership.Cliente, err error)
+	// Invited is like List, for the IDs that are set up but were never linked. file has this node's API keys, and may be nil.
+	Invited(
+		ctx context.Context, file *keys.File, after ownership.Cliente, limit int, want func(*Account) bool,
+	) (found []Account, next ownership.Cliente, err error)
 	// Get returns an account and its queue lengths. It reports false if the account doesn't exist.
 	Get(ctx context.Context, c ownership.Cliente) (Account, account.Queues, bool, error)
 }
@@ -288,6 +296,10 @@ func (h *Handler) ListSessions(ctx context.Context, req *call.Request) call.Resp
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
 	}
+	invited, err := rest.BoolArg(req, "invited")
+	if err != nil {
+		return rest.RejectError(h.Log, req, err)
+	}
 
 	var states []account.State
 	for _, name := range rest.ListArg(req, "state") {
@@ -298,10 +310,17 @@ func (h *Handler) ListSessions(ctx context.Context, req *call.Request) call.Resp
 		states = append(states, state)
 	}
 	owners := rest.ListArg(req, "owner")
+	matches := func(a *Account) bool {
+		return (states == nil || slices.Contains(states, a.State)) && (owners == nil || slices.Contains(owners, a.Owner))
+	}
 
-	found, next, err := all.List(ctx, ownership.Cliente(cursor), limit, func(a *Account) bool {
-		return !a.IsTentative() && (states == nil || slices.Contains(states, a.State)) && (owners == nil || slices.Contains(owners, a.Owner))
-	})
+	var found []Account
+	var next ownership.Cliente
+	if after := ownership.Cliente(cursor); invited {
+		found, next, err = all.Invited(ctx, h.Keys, after, limit, matches)
+	} else {
+		found, next, err = all.List(ctx, after, limit, func(a *Account) bool { return !a.IsTentative() && matches(a) })
+	}
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
 	}

@@ -16,6 +16,7 @@ import (
 	"session-manager/router"
 	"session-manager/router/api"
 	"session-manager/router/api/chatwoot"
+	"session-manager/router/keys"
 )
 
 // accountLister implements api.Sessions. It combines the store, where owners save their sessions' snapshots, with etcd,
@@ -70,9 +71,36 @@ func (a *app) accounts() accountLister {
 func (a accountLister) List(
 	ctx context.Context, after ownership.Cliente, limit int, want func(*api.Account) bool,
 ) (found []api.Account, next ownership.Cliente, err error) {
+	read := func(after ownership.Cliente, limit int) ([]account.Record, error) {
+		return a.store.Accounts.Accounts(ctx, after, limit)
+	}
+	return a.scan(read, after, limit, want)
+}
+
+// Invited is like List, for the IDs that are set up but were never linked.
+func (a accountLister) Invited(
+	ctx context.Context, file *keys.File, after ownership.Cliente, limit int, want func(*api.Account) bool,
+) (found []api.Account, next ownership.Cliente, err error) {
+	stored, err := a.store.Keys.Keys(ctx)
+	if err != nil {
+		return nil, 0, err
+	}
+	keyed := file.ListedAccounts(stored)
+
+	read := func(after ownership.Cliente, limit int) ([]account.Record, error) {
+		return a.store.Accounts.Invited(ctx, keyed, after, limit)
+	}
+	return a.scan(read, after, limit, want)
+}
+
+// scan fills a page with the records of readBatch that match want.
+func (a accountLister) scan(
+	readBatch func(after ownership.Cliente, limit int) ([]account.Record, error),
+	after ownership.Cliente, limit int, want func(*api.Account) bool,
+) (found []api.Account, next ownership.Cliente, err error) {
 	batchSize := limit + 1 // the extra row shows whether there is another page
 	for read := 0; read < maxScannedRows; {
-		entries, err := a.store.Accounts.Accounts(ctx, after, batchSize)
+		entries, err := readBatch(after, batchSize)
 		if err != nil {
 			return nil, 0, err
 		}
@@ -117,7 +145,7 @@ func (a accountLister) Get(ctx context.Context, c ownership.Cliente) (api.Accoun
 // runs.
 func (a accountLister) describe(e *account.Record) api.Account {
 	c := ownership.Cliente(e.Cliente)
-	info := api.Account{Cliente: c, Label: e.Label, Snapshot: e.Last}
+	info := api.Account{Cliente: c, Label: e.Label, Snapshot: e.Last, Setup: e.Setup}
 	owner, owned := a.view.Owner(c)
 	if owned {
 		info.Owner, info.Epoch = owner.Process.Node, a.token(owner.Revision).String()

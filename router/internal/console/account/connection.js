@@ -4,11 +4,11 @@ import {formatBytes, formatCount, formatDateTime, formatPhone, formatTime} from 
 import {useGet} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
-import {href} from "../lib/route.js";
-import {Button, Card, Empty, Facts} from "../lib/ui.js";
+import {Card, Facts} from "../lib/ui.js";
 import {ExpectedPhone} from "./expectedphone.js";
 import {HistoryProgress, LastGap} from "./history.js";
 import {HostedLink} from "./hostedlink.js";
+import {Missing} from "./missing.js";
 import {Pairing} from "./pairing.js";
 
 /** @typedef {import("#api").AccountDetails} Account */
@@ -17,12 +17,7 @@ import {Pairing} from "./pairing.js";
 /** @param {TabProps & {isMissing: boolean, changes: Change[]}} props */
 export function Connection({me, cliente, query, account, isMissing, changes, refresh}) {
   // Requesting a QR code creates the account, which a mistyped URL shouldn't do.
-  if (isMissing && !query.has("new")) {
-    const link = html`<${Button} kind="primary" href="${href("accounts", cliente, "connection")}?new">${t("Link a phone")}<//>`;
-    return html`<${Empty} icon="phone" title=${t("This account doesn't exist yet")} action=${link}>
-      ${t("Link a phone to create it. If it needs a proxy, enter that in its settings first.")}
-    <//>`;
-  }
+  if (isMissing && !query.has("new")) return html`<${Missing} me=${me} cliente=${cliente} />`;
   const isLinking = account ? needsPhone(account) : isMissing;
   return html`
     ${isLinking && me.may("control") && html`<${ExpectedPhone} cliente=${cliente} lastPhone=${account?.last_phone} />`}

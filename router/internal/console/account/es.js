@@ -125,6 +125,8 @@ export default {
   "This account was linked to {phone}. If another phone scans the code, the account receives that phone's messages.":
     "Esta cuenta estaba vinculada a {phone}. Si otro teléfono escanea el código, la cuenta recibirá los mensajes de ese teléfono.",
   "This code has expired. Get a new one.": "El código venció. Solicita uno nuevo.",
+  "This deletes its webhooks, settings and linking URLs. The ID stays in the list while it has an API key or a plan.":
+    "Se eliminan sus webhooks, ajustes y URL de vinculación. El ID sigue en la lista mientras tenga una clave de API o un plan.",
   "This response isn't valid. Run the script again and paste the result.":
     "La respuesta no es válida. Vuelve a ejecutar el script y pega el resultado.",
   "This unlinks the phone and deletes the account's messages, webhooks and settings. You can't undo this.":
@@ -146,5 +148,6 @@ export default {
   "Your API key has no scope for this account.": "Tu clave de API no tiene permisos para esta cuenta.",
   "Your business's name": "Nombre de tu negocio",
   "on {node}": "en {node}",
+  "{name} hasn't linked a phone yet": "{name} aún no vinculó un teléfono",
   "{used} of {limit}": "{used} de {limit}",
 };

@@ -11,7 +11,12 @@ export default {
   "An account is one WhatsApp number. Add an account, and then link a phone to send and receive messages.":
     "Cada cuenta es un número de WhatsApp. Agrega una cuenta y vincula un teléfono para enviar y recibir mensajes.",
   "Continue": "Continuar",
+  "ID {n} is taken by {name}. {setup} Choose another ID, or open that account from the list.":
+    "El ID {n} pertenece a {name}. {setup} Elige otro ID o abre esa cuenta desde la lista.",
   "ID {n}": "ID {n}",
+  "Invited|accounts": "Invitadas",
+  "It has {things}.": "Tiene {things}.",
+  "It was set up earlier.": "Se configuró anteriormente.",
   "Loading accounts…": "Cargando cuentas…",
   "Next": "Siguiente",
   "No accounts yet": "Aún no hay cuentas",
@@ -25,9 +30,15 @@ export default {
   "Show all accounts": "Mostrar todas las cuentas",
   "Status": "Estado",
   "Try another search or filter.": "Prueba con otra búsqueda u otro filtro.",
+  "Use the free ID {n}": "Usar el ID libre {n}",
   "With problems": "Con problemas",
   "You link the phone in the next step.": "Vincularás el teléfono en el siguiente paso.",
   "Your API key can't list accounts. Enter an account's ID to open it.":
     "Tu clave de API no permite listar cuentas. Ingresa el ID de una cuenta para abrirla.",
+  "a linking URL": "una URL de vinculación",
+  "a plan": "un plan",
+  "a webhook": "un webhook",
+  "an API key": "una clave de API",
+  "settings": "ajustes",
   "{first} to {last} of {total}": "{first} a {last} de {total}",
 };

@@ -9,6 +9,7 @@ import {href, navigate} from "../lib/route.js";
 import {Async, Avatar, Badge, Button, Empty, PageHeader, SearchInput, Segmented, Table} from "../lib/ui.js";
 import {AccountCache} from "./cache.js";
 import {AddAccount, OpenAccount} from "./forms.js";
+import {loadInvited, setupText, withInvited} from "./invited.js";
 
 /** @typedef {import("#api").Account} Account */
 /** @typedef {{account: Account, health: ReturnType<typeof healthOf>, problems: import("../lib/health.js").Problem[]}} Row */
@@ -19,6 +20,7 @@ const pageSize = 50;
 const filters = [
   {value: "", label: t("All|accounts"), matches: () => true},
   ...Object.entries(kinds).map(([value, {label}]) => ({value, label, matches: (/** @type {Row} */ row) => row.health.kind === value})),
+  {value: "invited", label: t("Invited|accounts"), matches: row => Boolean(row.account.setup)},
   {value: "problems", label: t("With problems"), matches: row => row.problems.length > 0},
 ];
 
@@ -35,13 +37,15 @@ function AccountList({me, query}) {
   const firstShown = useRef(1);
   const loaded = useLoad(signal => cache.refresh(firstShown.current - 1, signal, () => redraw({})), [cache], {every: 2000});
   const attention = useGet(me.isChatLimited ? null : "overview", {query: {limit: 500}, every: 10000}).data?.attention;
+  const invited = useLoad(async signal => me.all ? loadInvited(signal) : [], [me], {every: 10000});
+  const accounts = useMemo(() => withInvited(cache.list, invited.data), [cache.list, invited.data]);
   const found = useMemo(() => {
     const problemsOf = problemFinder(attention);
-    return cache.list.filter(matcher(search)).map(account => {
+    return accounts.filter(matcher(search)).map(account => {
       const problems = problemsOf(account);
       return {account, problems, health: healthOf(account, problems)};
     });
-  }, [cache.list, search, attention]);
+  }, [accounts, search, attention]);
 
   const filter = filters.find(f => f.value === query.get("state")) ?? filters[0];
   const options = filters.map(f => ({...f, count: found.filter(f.matches).length}))
@@ -78,10 +82,10 @@ function AccountList({me, query}) {
   <//>`;
   return html`
     <${PageHeader} title=${t("Accounts")}>${add}<//>
-    <${Async} of=${{...loaded, data: cache.isComplete || cache.list.length ? cache.list : undefined}}>
-      ${cache.list.length ? list : empty}
+    <${Async} of=${{...loaded, data: cache.isComplete && !invited.loading || accounts.length ? accounts : undefined}}>
+      ${accounts.length ? list : empty}
     <//>
-    ${isAdding && html`<${AddAccount} onClose=${() => setAdding(false)} />`}`;
+    ${isAdding && html`<${AddAccount} highest=${accounts.at(-1)?.cliente_id ?? 0} onClose=${() => setAdding(false)} />`}`;
 }
 
 /** fold makes a search ignore case and accents. @param {string} text */
@@ -104,8 +108,8 @@ const columns = [
     </div>
   </div>`},
   {title: t("Phone"), class: "nowrap", cell: ({account: a}) => formatPhone(a.phone ?? a.last_phone) || null},
-  {title: t("Status"), cell({health, problems}) {
-    const details = [health.reason, ...problems.map(p => p.text)].filter(Boolean).join(" · ");
+  {title: t("Status"), cell({account, health, problems}) {
+    const details = [health.reason, account.setup && setupText(account), ...problems.map(p => p.text)].filter(Boolean).join(" · ");
     return html`<${Badge} tone=${health.tone}>${health.label}<//>${details && html`<small class="accounts-details">${details}</small>`}`;
   }},
   {title: t("Node"), class: "muted wide-only", cell: ({account}) => account.owner},

@@ -53,13 +53,14 @@ export const reasonText = reason => reason === "the phone removed this device" ?
  * @param {Partial<Omit<Account, "state">> & {state: string}} account
  * @returns {{kind: Kind, tone: import("./layout.js").Tone, label: string, reason: string, advice: string}}
  */
-export function stateOf({state, desired, linked_until: until, restriction, last_error: error}) {
+export function stateOf({state, desired, linked_until: until, restriction, last_error: error, setup}) {
   if (desired === "stopped") {
     const reason = error?.code === "STREAM_REPLACED" ? reasonText(error.message) : "";
     const deadline = until ? ` ${t("If it stays offline, WhatsApp will unlink it on {day}.", {day: formatDate(until)})}` : "";
     return {kind: "stopped", ...kinds.stopped, reason, advice: t("Start this account to send and receive messages.") + deadline};
   }
   if (error?.code === "ON_HOLD") return {kind: "stopped", ...kinds.stopped, label: t("On hold"), reason: "", advice: holdAdvice};
+  if (setup && state === "NOT_INITIALIZED") return {kind: "link", tone: "info", label: t("Invited"), reason: "", advice: linkAdvice};
   const [kind, label, advice = ""] = states[state] ?? ["trouble", state];
   const {tone} = kinds[kind];
   if (kind === "ready") return {kind, tone, label, reason: "", advice};

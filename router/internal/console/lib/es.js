@@ -35,6 +35,7 @@ export default {
   "If it stays offline, WhatsApp will unlink it on {day}.": "Si sigue sin conexión, WhatsApp la desvinculará el {day}.",
   "If this device still appears under Linked devices on the phone, remove it there.":
     "Si este dispositivo aún aparece en Dispositivos vinculados, elimínalo desde el teléfono.",
+  "Invited": "Invitada",
   "Link a phone to start sending and receiving messages.": "Vincula un teléfono para empezar a enviar y recibir mensajes.",
   "Linking failed": "No vinculada",
   "Linking was interrupted by a node or network failure. Link the phone again.":
