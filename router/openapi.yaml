@@ -6543,6 +6543,7 @@ components:
             When WhatsApp is expected to unlink an account that is offline: 30 days after it last showed itself as online.
             WhatsApp also unlinks it once the phone has been offline for 14 days.
         label: {type: [string, "null"], description: "Your own name for the account, of up to 100 characters."}
+        banned_until: {type: string, format: date-time, description: "When a temporary ban ends, if WhatsApp has said so."}
         setup: {$ref: "#/components/schemas/AccountSetup"}
     AccountSetup:
       type: object
@@ -6618,7 +6619,7 @@ components:
       type: object
       description: >-
         A ban or lock with no known end. `POST /session/restart` clears this record and tries again. Temporary bans appear in `last_error`
-        instead.
+        and `banned_until` instead.
       required: [code, reason, since]
       properties:
         code: {type: integer, description: WhatsApp's error code.}
@@ -7476,6 +7477,7 @@ components:
         reason: {type: [string, "null"], description: "The cause, if it is known."}
         since: {type: [string, "null"], format: date-time, description: "When the problem began, if that is known."}
         waiting: {type: integer, description: "For a stuck outbox, the number of its unfinished items."}
+        banned_until: {type: string, format: date-time, description: "When a temporary ban ends, if WhatsApp has said so."}
     FailingWebhook:
       type: object
       description: A webhook that needs attention.

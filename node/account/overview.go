@@ -73,6 +73,8 @@ type Problem struct {
 	Reason  string    // empty if there is nothing to add
 	Since   time.Time // zero if unknown
 	Waiting int       // unfinished items of a stuck outbox, or chats that need a person
+
+	BannedUntil time.Time // the end of a temporary ban; zero if unknown
 }
 
 // maxSampleItems is the largest limit that a request may have.

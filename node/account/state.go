@@ -67,6 +67,7 @@ type Snapshot struct {
 	Unconfirmed bool        `json:"Unconfirmed,omitzero"`
 	Restriction Restriction `json:"Restriction,omitzero"`
 	LastError   ErrorInfo   `json:"LastError,omitzero"`
+	BannedUntil time.Time   `json:"BannedUntil,omitzero"` // in DisconnectedBanned, the end of a temporary ban, if WhatsApp gave one
 	// Unlinked is why the last device was unlinked or rejected. It is zero if the account is linked or never was.
 	Unlinked  ErrorInfo `json:"Unlinked,omitzero"`
 	LastPhone string    `json:"LastPhone,omitzero"` // that device's number, formatted like Phone

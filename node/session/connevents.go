@@ -158,8 +158,8 @@ func (s *Session) translate(event any) lifecycle.Event {
 	case *events.StreamReplaced:
 		return lifecycle.Ended{How: lifecycle.Replaced{}}
 	case *events.TemporaryBan:
-		s.state.recordBan(e)
-		return lifecycle.Ended{How: lifecycle.Banned{For: e.Expire, Err: fmt.Errorf("402: %s", e)}}
+		err := fmt.Errorf("402: WhatsApp has temporarily banned this account (%s)", e.Code)
+		return lifecycle.Ended{How: lifecycle.Banned{For: e.Expire, Err: err}}
 	case *events.ClientOutdated:
 		return lifecycle.Ended{How: lifecycle.Outdated{}}
 	}

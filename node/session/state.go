@@ -20,11 +20,10 @@ type stateTracker struct {
 	proceed    chan struct{}  // capacity 1; signals the run loop to stop waiting
 	publishing sync.WaitGroup // tracks the publishStates goroutine
 
-	mu          sync.Mutex // guards the fields below; acquired before conn's lock
-	machine     lifecycle.Machine
-	changed     chan struct{}
-	publisher   statusPublisher
-	bannedUntil time.Time // end of a temporary ban; zero if WhatsApp gave none
+	mu        sync.Mutex // guards the fields below; acquired before conn's lock
+	machine   lifecycle.Machine
+	changed   chan struct{}
+	publisher statusPublisher
 }
 
 func newStateTracker(c *conn.Conn, store StateStore, events EventStore, versions *webversion.Keeper, m lifecycle.Machine) *stateTracker {

@@ -111,24 +111,11 @@ func (t *stateTracker) stopPublishing() {
 // codeBanned is WhatsApp's code for a temporary ban.
 const codeBanned = 402
 
-// recordBan records when a temporary ban ends.
-func (t *stateTracker) recordBan(e *events.TemporaryBan) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.bannedUntil = time.Time{}
-	if e.Expire > 0 {
-		t.bannedUntil = time.Now().Add(e.Expire)
-	}
-}
-
 // restriction returns the payload of session.restriction for a banned or locked account.
 func (t *stateTracker) restriction(snapshot account.Snapshot) []byte {
 	switch snapshot.Restriction.Code {
 	case 0:
-		t.mu.Lock()
-		until := t.bannedUntil
-		t.mu.Unlock()
-		return payload.Restriction("banned", true, codeBanned, snapshot.LastError.Message, until)
+		return payload.Restriction("banned", true, codeBanned, snapshot.LastError.Message, snapshot.BannedUntil)
 	case int(events.ConnectFailureMainDeviceGone):
 		return payload.Restriction("locked", true, snapshot.Restriction.Code, snapshot.Restriction.Reason, time.Time{})
 	}

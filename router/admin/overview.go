@@ -100,10 +100,15 @@ type problemBody struct {
 	Reason  *string `json:"reason"`
 	Since   *string `json:"since"`
 	Waiting int     `json:"waiting,omitempty"`
+
+	BannedUntil *string `json:"banned_until,omitempty"`
 }
 
 func problemOf(p account.Problem) problemBody {
-	return problemBody{p.Cliente, rest.OrNull(p.Label), rest.OrNull(account.Sanitize(p.Reason)), rest.TimeOrNull(p.Since), p.Waiting}
+	return problemBody{
+		p.Cliente, rest.OrNull(p.Label), rest.OrNull(account.Sanitize(p.Reason)), rest.TimeOrNull(p.Since), p.Waiting,
+		rest.TimeOrNull(p.BannedUntil),
+	}
 }
 
 type outboxProblemBody struct {

@@ -61,6 +61,8 @@ type accountBody struct {
 	// OfflineSince and LinkedUntil are set for a paired account that is not connected.
 	OfflineSince *string `json:"offline_since,omitempty"`
 	LinkedUntil  *string `json:"linked_until,omitempty"` // when WhatsApp will unlink the device
+	// BannedUntil is the end of a temporary ban, if WhatsApp gave one.
+	BannedUntil *string `json:"banned_until,omitempty"`
 
 	Setup *account.Setup `json:"setup,omitempty"`
 }
@@ -104,6 +106,9 @@ func accountOf(a *Account) accountBody {
 	}
 	if cause := snap.Problem(); cause.Code != "" {
 		b.LastError = &ErrorSummary{cause.Code, account.Sanitize(cause.Message)}
+	}
+	if snap.State == account.DisconnectedBanned {
+		b.BannedUntil = rest.TimeOrNull(snap.BannedUntil)
 	}
 	if snap.Restriction.Code != 0 {
 		b.Restriction = &restrictionBody{snap.Restriction.Code, snap.Restriction.Reason, rest.TimeOrNull(snap.Restriction.Since)}

@@ -159,6 +159,7 @@ func (a accountLister) describe(e *account.Record) api.Account {
 			if e.Last.State == account.DisconnectedBanned { // a temporary ban lasts until a login succeeds
 				info.State = e.Last.State
 				info.LastError = e.Last.LastError
+				info.BannedUntil = e.Last.BannedUntil
 			}
 			if a.storeIsOld && !owned {
 				info.LastError = account.ErrorInfo{Code: codes.StoreOldCopy.Name, Message: ownership.ErrOldStore.Error()}

@@ -162,6 +162,7 @@ func addToOverview(o *account.Overview, a *api.Account, limitedUntil time.Time) 
 		o.Offline.Add(p)
 	case a.Stopped:
 	case a.State == account.DisconnectedBanned:
+		p.BannedUntil = a.BannedUntil
 		if a.Restriction.Code != 0 {
 			p.Reason, p.Since = a.Restriction.Reason, a.Restriction.Since
 		}

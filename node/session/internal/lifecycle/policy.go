@@ -39,6 +39,7 @@ type decision struct {
 	err          error
 	delete       bool                // the stored device is no longer valid
 	restriction  account.Restriction // to store with the deletion
+	bannedFor    time.Duration       // remaining length of a temporary ban; 0 if unknown
 	dropClient   bool                // the next connection needs a new client
 	refresh      bool                // look up WhatsApp Web's version first; if that fails, call next with Unrefreshed
 	pause        Span                // backoff before the next attempt, if any; a command ends it early
@@ -142,7 +143,10 @@ func (f *failures) next(ending Ending, info connInfo) decision {
 		if end.For > 0 {
 			pause = min(max(end.For, minBanPause), banPause)
 		}
-		return decision{state: account.DisconnectedBanned, code: CodeBanned, err: end.Err, pause: repeatBackoff(f.attempts).atLeast(pause)}
+		return decision{
+			state: account.DisconnectedBanned, code: CodeBanned, err: end.Err, bannedFor: end.For,
+			pause: repeatBackoff(f.attempts).atLeast(pause),
+		}
 	case Broken:
 		d := f.errorRest(end.Code, end.Err)
 		d.dropClient = true

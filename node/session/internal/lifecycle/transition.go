@@ -128,12 +128,18 @@ func (m *Machine) fail(now time.Time, d decision) {
 			m.snapshot.Unlinked = m.snapshot.LastError
 		}
 	}
+
+	if d.bannedFor > 0 {
+		m.snapshot.BannedUntil = now.Add(d.bannedFor)
+		m.snapshot.LastError.Message += "; the ban ends at " + m.snapshot.BannedUntil.UTC().Format("2006-01-02 15:04 MST")
+	}
 }
 
-// enter changes the state that callers see, and clears the QR code and the pairing. showQR and awaitUser set them
-// again.
+// enter changes the state that callers see, and clears the QR code, the pairing and the end of a ban. showQR, awaitUser and fail
+// set them again.
 func (m *Machine) enter(state account.State) {
 	m.snapshot.State, m.snapshot.Pending = state, false
 	m.snapshot.QR, m.snapshot.QRExpires, m.snapshot.QRGenerated = "", time.Time{}, time.Time{}
 	m.snapshot.Pairing = account.Pairing{}
+	m.snapshot.BannedUntil = time.Time{}
 }

@@ -1,5 +1,5 @@
 // Names, labels and advice for accounts and their states.
-import {formatDate, sentence} from "./format.js";
+import {formatDate, formatTime, sentence} from "./format.js";
 import {t} from "./i18n.js";
 
 /** @typedef {import("#api").Account} Account */
@@ -48,12 +48,15 @@ export const holdAdvice = t("No account connects and no webhook is called until 
 /** reasonText formats a reason that a node gives in English, and translates the most common one. @param {string} reason */
 export const reasonText = reason => reason === "the phone removed this device" ? t("The phone removed this device") : sentence(reason);
 
+/** @param {string} until */
+export const banText = until => t("Banned until {time}", {time: formatTime(until)});
+
 /**
  * stateOf describes an account's connection. The reason is the node's own text.
  * @param {Partial<Omit<Account, "state">> & {state: string}} account
  * @returns {{kind: Kind, tone: import("./layout.js").Tone, label: string, reason: string, advice: string}}
  */
-export function stateOf({state, desired, linked_until: until, restriction, last_error: error, setup}) {
+export function stateOf({state, desired, linked_until: until, banned_until: banEnd, restriction, last_error: error, setup}) {
   if (desired === "stopped") {
     const reason = error?.code === "STREAM_REPLACED" ? reasonText(error.message) : "";
     const deadline = until ? ` ${t("If it stays offline, WhatsApp will unlink it on {day}.", {day: formatDate(until)})}` : "";
@@ -64,6 +67,10 @@ export function stateOf({state, desired, linked_until: until, restriction, last_
   const [kind, label, advice = ""] = states[state] ?? ["trouble", state];
   const {tone} = kinds[kind];
   if (kind === "ready") return {kind, tone, label, reason: "", advice};
+  if (state === "DISCONNECTED_BANNED" && !restriction) {
+    const wait = t("WhatsApp has banned this number temporarily. The account will reconnect automatically when the ban ends.");
+    return {kind, tone, label: banEnd ? banText(banEnd) : label, reason: "", advice: wait};
+  }
   return {kind, tone, label, reason: reasonText(restriction?.reason ?? error?.message ?? ""), advice: codes[error?.code ?? ""] ?? advice};
 }
 

@@ -10,6 +10,7 @@ export default {
   "Account {n}": "Cuenta {n}",
   "Another program is using this account's credentials. Stop that program.":
     "Otro programa está usando las credenciales de esta cuenta. Detén ese programa.",
+  "Banned until {time}": "Bloqueada hasta: {time}",
   "Banned": "Bloqueada",
   "Batches about to expire: {n}": "Lotes por vencer: {n}",
   "Can't reach this node.": "No se puede conectar con este nodo.",
@@ -100,6 +101,8 @@ export default {
     "WhatsApp no deja que esta cuenta escriba ahí. Una persona debe escribir primero, y un grupo debe permitirlo.",
   "WhatsApp has banned or locked this number. Restart the account to link it again.":
     "WhatsApp bloqueó o suspendió este número. Reinicia la cuenta para volver a vincularla.",
+  "WhatsApp has banned this number temporarily. The account will reconnect automatically when the ban ends.":
+    "WhatsApp bloqueó este número temporalmente. La cuenta se reconectará automáticamente cuando termine el bloqueo.",
   "WhatsApp has temporarily blocked this account from starting chats.": "WhatsApp bloqueó temporalmente los chats nuevos de esta cuenta.",
   "WhatsApp is limiting this account": "WhatsApp está limitando esta cuenta",
   "WhatsApp never confirmed the message, so it may have arrived.": "WhatsApp nunca confirmó el mensaje, así que puede haber llegado.",

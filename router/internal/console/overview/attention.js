@@ -1,5 +1,5 @@
 // The list of problems. Each entry links to the view where it can be fixed.
-import {nameOf, reasonText} from "../lib/accountstate.js";
+import {banText, nameOf, reasonText} from "../lib/accountstate.js";
 import {causeOf, waitOf} from "../lib/causes.js";
 import {formatCount, formatTime} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
@@ -21,7 +21,8 @@ const collapsedLength = 3;
 function ofAccounts({total, items}, tab, describe) {
   return {total, entries: items.map(p => {
     const [title, detail = ""] = describe(nameOf(p), p), id = String(p.cliente_id);
-    return {key: id, title, detail: p.reason ? reasonText(p.reason) : detail, since: p.since, link: href("accounts", id, tab)};
+    const reason = p.banned_until ? banText(p.banned_until) : p.reason && reasonText(p.reason);
+    return {key: id, title, detail: reason || detail, since: p.since, link: href("accounts", id, tab)};
   })};
 }
 
