@@ -164,6 +164,17 @@ func TestEmulatorRoutesCheckKeysAndInput(t *testing.T) {
 
 		{admin, "3", "PATCH /session/settings", `{"expected_phone":"5491155550000"}`, "^200"},
 		{admin, "3", link, "", "^200 .*5491155550000"},
+
+		// The phone of another tenant is off limits, also while that account is unlinked.
+		{tenant, "1", contact, `{"from":"+5491155550000","text":"Hello"}`, "^403 .*phone belongs"},
+		{admin, "1", contact, `{"from":"5491155550000","text":"Hello"}`, "^204"},
+		{tenant, "1", "POST /session/logout", "", "^200"},
+		{tenant, "1", "PATCH /session/settings", `{"expected_phone":"5491155550000"}`, "^200"},
+		{tenant, "1", link, "", "^403 .*phone belongs"},
+		{admin, "3", "POST /session/logout", "", "^200"},
+		{tenant, "1", link, "", "^403 .*phone belongs"},
+		{tenant, "1", "PATCH /session/settings", `{"expected_phone":"5491155550001"}`, "^200"},
+		{tenant, "1", link, "", "^200 .*5491155550001"},
 	} {
 		if got := requestEmulated(t, url, step.key, step.account, step.route, step.body); !regexp.MustCompile(step.want).MatchString(got) {
 			t.Errorf("%+v: got %s", step, got)

@@ -56,6 +56,9 @@ func (h handler) link(ctx context.Context, req *call.Request) call.Response {
 		return rest.RejectError(h.api.Log, req, err)
 	}
 	number := cmp.Or(settings.ExpectedPhone, numberOf(req.Cliente))
+	if err := h.checkPhone(ctx, req.Grant, number); err != nil {
+		return rest.RejectError(h.api.Log, req, err)
+	}
 	if err := h.phones.act(ctx, number, "Account "+req.Cliente.String(), "scan", object{"qr": string(qr.Body)}); err != nil {
 		return rest.RejectError(h.api.Log, req, err)
 	}
@@ -73,6 +76,27 @@ func (h handler) link(ctx context.Context, req *call.Request) call.Response {
 }
 
 const readyInterval = 100 * time.Millisecond
+
+var errForeignPhone = codes.Forbidden.New("that phone belongs to an account that this API key doesn't cover")
+
+// checkPhone returns errForeignPhone if number is the current or last phone of an account that the key doesn't cover.
+func (h handler) checkPhone(ctx context.Context, key *keys.Grant, number string) error {
+	if key == nil || key.All {
+		return nil
+	}
+
+	isForeign := func(a *api.Account) bool { return cmp.Or(a.Phone, a.LastPhone) == "+"+number && !key.Allows(a.Cliente) }
+	for after := ownership.Cliente(0); ; {
+		found, next, err := h.api.Sessions().List(ctx, after, 1, isForeign)
+		if len(found) > 0 {
+			return errForeignPhone
+		}
+		if err != nil || next == 0 {
+			return err
+		}
+		after = next
+	}
+}
 
 // numberOf returns the number of an account's phone, which ends in its ID.
 func numberOf(c ownership.Cliente) string {
@@ -133,6 +157,9 @@ func (h handler) actAsContact(ctx context.Context, req *call.Request) call.Respo
 	action, body := in.action(strings.TrimPrefix(found.Phone, "+"))
 	if action == "" {
 		return req.Reject(codes.InvalidRequest, "Set exactly one of text, sample (image or voice) and read")
+	}
+	if err := h.checkPhone(ctx, req.Grant, from); err != nil {
+		return rest.RejectError(h.api.Log, req, err)
 	}
 	if err := h.phones.act(ctx, from, "", action, body); err != nil {
 		return rest.RejectError(h.api.Log, req, err)
