@@ -4834,7 +4834,8 @@ paths:
         - {$ref: "#/components/parameters/AccountOrAllHeader"}
         - name: Last-Event-ID
           in: header
-          description: The `id` of the last frame that you received. The stream resumes after it.
+          description: >-
+            The `id` of the last frame that you received. The stream resumes after it. `0` starts at an account's oldest stored event.
           schema: {type: string}
         - name: types
           in: query

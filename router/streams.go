@@ -154,7 +154,13 @@ func (r *Router) openStream(ctx context.Context, req *call.Request, _ account.Se
 		return call.NotStarted(err.Error())
 	}
 	after := last
-	if id := req.Arg(call.LastEvent); id != "" {
+	switch id := req.Arg(call.LastEvent); id {
+	case "":
+	case "0": // the oldest stored event; a client that resumes from the start of the log has an epoch in its ID
+		if after, err = log.Expired(ctx, req.Cliente); err != nil {
+			return call.NotStarted(err.Error())
+		}
+	default:
 		var epoch ownership.Token
 		if after, epoch, err = sse.ParseID(id); err != nil || after < 0 {
 			return req.Reject(codes.InvalidRequest, "Last-Event-ID is not an event ID from this account's stream")

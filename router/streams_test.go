@@ -205,8 +205,8 @@ func TestEventStreamRejectsBadRequests(t *testing.T) {
 	t.Parallel()
 	second := startOwner(t, nil)
 	feed, _ := second.fixture.events.own(t)
-	for range 3 {
-		second.fixture.events.put(feed, "x")
+	for _, text := range []string{"gone", "gone", "kept"} {
+		second.fixture.events.put(feed, text)
 	}
 	second.fixture.events.expired = 2
 	first := start(t, ownedBy(second.peer), nil)
@@ -218,7 +218,8 @@ func TestEventStreamRejectsBadRequests(t *testing.T) {
 				t.Errorf("%s: %d %s", id, got.code, got.body)
 			}
 		}
-		listen(t, at, cliente, "Last-Event-ID: 2").expect("x")
+		listen(t, at, cliente, "Last-Event-ID: 2").expect("kept")
+		listen(t, at, cliente, "Last-Event-ID: 0").expect("kept")
 	}
 	if got := fetch(t, "HEAD", "http://"+second.public+"/events", "", cliente); got.code != 200 || got.body != "" {
 		t.Errorf("HEAD: %d %q", got.code, got.body)

@@ -88,13 +88,22 @@ func TestStorageLimitPrunesDeliveredEvents(t *testing.T) {
 
 	request, err := http.NewRequestWithContext(waitCtx(t), "GET", f.node.URL()+"/events", nil)
 	f.must(err)
-	request.Header = http.Header{"X-Cliente-Id": {f.c.String()}, "Last-Event-Id": {"0"}}
+	request.Header = http.Header{"X-Cliente-Id": {f.c.String()}, "Last-Event-Id": {"0-1.1"}}
 	stream, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
 	f.must(err)
 	defer stream.Body.Close()
 	if stream.StatusCode != http.StatusGone {
-		t.Errorf("a stream from the beginning: got %d, want 410", stream.StatusCode)
+		t.Errorf("a stream that resumes from the beginning: got %d, want 410", stream.StatusCode)
 	}
+
+	request.Header.Set("Last-Event-Id", "0")
+	oldest, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
+	f.must(err)
+	defer oldest.Body.Close()
+	if oldest.StatusCode != http.StatusOK {
+		t.Errorf("a stream from the oldest stored event: got %d, want 200", oldest.StatusCode)
+	}
+
 	if retry := f.postText("/send", "first", longestText); !bytes.Equal(retry.body, first.body) {
 		t.Errorf("the retry got %s, want %s", retry.body, first.body)
 	}
