@@ -67,7 +67,6 @@ type Snapshot struct {
 	Unconfirmed bool        `json:"Unconfirmed,omitzero"`
 	Restriction Restriction `json:"Restriction,omitzero"`
 	LastError   ErrorInfo   `json:"LastError,omitzero"`
-	BannedUntil time.Time   `json:"BannedUntil,omitzero"` // in DisconnectedBanned, the end of a temporary ban, if WhatsApp gave one
 	// Unlinked is why the last device was unlinked or rejected. It is zero if the account is linked or never was.
 	Unlinked  ErrorInfo `json:"Unlinked,omitzero"`
 	LastPhone string    `json:"LastPhone,omitzero"` // that device's number, formatted like Phone
@@ -77,6 +76,8 @@ type Snapshot struct {
 	RelinkedAt time.Time `json:"RelinkedAt,omitzero"`
 
 	Activity Activity `json:"Activity,omitzero"`
+
+	BannedUntil time.Time `json:"BannedUntil,omitzero"` // in DisconnectedBanned, the end of a temporary ban, if WhatsApp gave one
 }
 
 // LastOnline returns when the account was last connected. It returns the zero time if the account is connected or the

@@ -54,7 +54,7 @@ export const banText = until => t("Banned until {time}", {time: formatTime(until
 /**
  * stateOf describes an account's connection. The reason is the node's own text.
  * @param {Partial<Omit<Account, "state">> & {state: string}} account
- * @returns {{kind: Kind, tone: import("./layout.js").Tone, label: string, reason: string, advice: string}}
+ * @returns {{kind: Kind | "invited", tone: import("./layout.js").Tone, label: string, reason: string, advice: string}}
  */
 export function stateOf({state, desired, linked_until: until, banned_until: banEnd, restriction, last_error: error, setup}) {
   if (desired === "stopped") {
@@ -63,7 +63,7 @@ export function stateOf({state, desired, linked_until: until, banned_until: banE
     return {kind: "stopped", ...kinds.stopped, reason, advice: t("Start this account to send and receive messages.") + deadline};
   }
   if (error?.code === "ON_HOLD") return {kind: "stopped", ...kinds.stopped, label: t("On hold"), reason: "", advice: holdAdvice};
-  if (setup && state === "NOT_INITIALIZED") return {kind: "link", tone: "info", label: t("Invited"), reason: "", advice: linkAdvice};
+  if (setup && state === "NOT_INITIALIZED") return {kind: "invited", tone: "info", label: t("Invited"), reason: "", advice: linkAdvice};
   const [kind, label, advice = ""] = states[state] ?? ["trouble", state];
   const {tone} = kinds[kind];
   if (kind === "ready") return {kind, tone, label, reason: "", advice};
