@@ -479,6 +479,76 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /session/plan:
+    get:
+      operationId: getPlan
+      tags: [accounts]
+      summary: Get the plan
+      description: |-
+        Returns the limits that an operator has set for an account, and whether it is suspended. The account doesn't have to exist yet.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+      responses:
+        "200":
+          description: The plan.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/PlanDetails"}
+              example:
+                suspended: false
+                suspended_at: null
+                retention_seconds: 86400
+                storage_bytes: null
+                min_send_pace_ms: 2000
+                max_new_chats_per_day: null
+                losses: {"outbox_at": null, "events_at": "2026-12-27T11:51:30.192Z"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+    patch:
+      operationId: changePlan
+      tags: [accounts]
+      summary: Update the plan, or suspend
+      description: |-
+        Updates the fields that you pass. Pass `null` to restore the node's default. The first plan prevents a rollback to release 1.0.
+
+        Required scope: `operator`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/UpdatePlanRequest"}
+            example: {"retention_seconds": 86400, "min_send_pace_ms": 2000}
+      responses:
+        "200":
+          description: The updated plan.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/PlanDetails"}
+              example:
+                suspended: false
+                suspended_at: null
+                retention_seconds: 86400
+                storage_bytes: null
+                min_send_pace_ms: 2000
+                max_new_chats_per_day: null
+                losses: {"outbox_at": null, "events_at": "2026-12-27T11:51:30.192Z"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /session/limits:
     get:
       operationId: getLimits
@@ -6523,6 +6593,7 @@ components:
           type: string
           description: "`stopped` after `POST /session/stop`, until the account is started again."
           enum: [running, stopped]
+        suspended: {type: boolean, description: Present and `true` while an operator has suspended the account.}
         last_phone:
           type: string
           description: The number of an account that was unlinked. Present until the account is linked again.
@@ -6552,6 +6623,7 @@ components:
             storage: {$ref: "#/components/schemas/AccountStorage"}
             history: {$ref: "#/components/schemas/SessionHistoryPayload"}
             last_gap: {$ref: "#/components/schemas/AccountGap"}
+            plan: {$ref: "#/components/schemas/Plan"}
             retention_seconds: {type: integer, description: "How long messages are kept after they are stored. 0 means forever."}
     AccountGap:
       type: object
@@ -8703,6 +8775,74 @@ components:
         sender:
           description: The message's sender. Required if the message is no longer stored.
           anyOf: [{$ref: "#/components/schemas/PersonAddress"}, {type: "null"}]
+    Plan:
+      type: object
+      description: What an operator has imposed on an account. `null` means the node's default.
+      required: [suspended, suspended_at, retention_seconds, storage_bytes, min_send_pace_ms, max_new_chats_per_day]
+      properties:
+        suspended: {type: boolean, description: Whether sends and the tenant's keys get `ACCOUNT_SUSPENDED`.}
+        suspended_at: {type: [string, "null"], format: date-time, description: When the suspension began.}
+        retention_seconds:
+          type: [integer, "null"]
+          description: How long the account's messages are kept. It can't exceed the node's `--events-retention`.
+          minimum: 3600
+          maximum: 315360000
+        storage_bytes:
+          type: [integer, "null"]
+          format: int64
+          description: The account's storage limit, which replaces the node's `--account-storage`.
+          minimum: 1048576
+          maximum: 1125899906842624
+        min_send_pace_ms:
+          type: [integer, "null"]
+          description: The minimum time between messages. The account's `send_pace_ms` and the node's `--send-pace` can only raise it.
+          minimum: 0
+          maximum: 3600000
+        max_new_chats_per_day:
+          type: [integer, "null"]
+          description: The maximum number of new chats in any 24 hours. The account's `new_chats_per_day` can only lower it.
+          minimum: 1
+          maximum: 100000
+    PlanDetails:
+      allOf:
+        - {$ref: "#/components/schemas/Plan"}
+        - type: object
+          required: [losses]
+          properties:
+            losses: {$ref: "#/components/schemas/SuspensionLosses"}
+    SuspensionLosses:
+      type: object
+      description: When the suspension, or one that begins now, starts to lose something. `null` means never.
+      required: [outbox_at, events_at]
+      properties:
+        outbox_at: {type: [string, "null"], format: date-time, description: When the first queued item expires.}
+        events_at: {type: [string, "null"], format: date-time, description: When the retention reaches the events of the suspension.}
+    UpdatePlanRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        suspended: {type: [boolean, "null"], description: "`true` suspends the account, and `false` resumes it."}
+        retention_seconds:
+          type: [integer, "null"]
+          description: How long the account's messages are kept. It can't exceed the node's `--events-retention`.
+          minimum: 3600
+          maximum: 315360000
+        storage_bytes:
+          type: [integer, "null"]
+          format: int64
+          description: The account's storage limit, which replaces the node's `--account-storage`.
+          minimum: 1048576
+          maximum: 1125899906842624
+        min_send_pace_ms:
+          type: [integer, "null"]
+          description: The minimum time between messages. The account's `send_pace_ms` and the node's `--send-pace` can only raise it.
+          minimum: 0
+          maximum: 3600000
+        max_new_chats_per_day:
+          type: [integer, "null"]
+          description: The maximum number of new chats in any 24 hours. The account's `new_chats_per_day` can only lower it.
+          minimum: 1
+          maximum: 100000
     PresenceRequest:
       type: object
       required: [state]
@@ -12353,13 +12493,15 @@ components:
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     Forbidden:
-      description: The key lacks a scope, doesn't cover this account or is limited to certain chats, or WhatsApp doesn't allow the action.
+      description: >-
+        The key lacks a scope, doesn't cover this account or is limited to certain chats, the account is suspended, or WhatsApp doesn't
+        allow the action.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     SendForbidden:
       description: >-
         The recipient has opted out (`RECIPIENT_OPTED_OUT`), the key lacks a scope, doesn't cover this account or is limited to certain
-        chats, or WhatsApp doesn't allow the message.
+        chats, the account is suspended (`ACCOUNT_SUSPENDED`), or WhatsApp doesn't allow the message.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     NotFound:

@@ -57,6 +57,7 @@ import (
 	"session-manager/router/internal/intake"
 	"session-manager/router/internal/quota"
 	"session-manager/router/internal/sse"
+	"session-manager/router/internal/suspension"
 	"session-manager/router/keys"
 	"session-manager/router/peer"
 )
@@ -148,6 +149,7 @@ type Router struct {
 	media      *media.Handler
 	admin      *admin.Handler
 	chatScope  *chatscope.Guard
+	suspension *suspension.Guard
 	table      *call.Table
 	cloud      *call.Table // the Cloud API's routes
 	metrics    *metrics
@@ -209,8 +211,8 @@ func New(cfg Config) (*Router, error) {
 	r.edge = edge.New(r.ctx, edge.Config{
 		Actions: r.table, Cloud: r.cloud, Serve: r.serve, Timeout: l.timeout, OnDelivered: r.sendReport, Audit: r.admin.RecordAudit,
 		Observe: r.metrics.served, OnPanic: r.onPanic, Keys: cfg.Keys, DefaultCliente: cfg.DefaultCliente, Origins: cfg.Origins,
-		TrustedProxies: cfg.TrustedProxies,
-		BaseURL:        cfg.PublicURL, RequestIDPrefix: cfg.Incarnation[max(0, len(cfg.Incarnation)-10):] + "-", // the end of a ULID is random
+		TrustedProxies: cfg.TrustedProxies, EndsStream: r.suspension.EndsStream,
+		BaseURL: cfg.PublicURL, RequestIDPrefix: cfg.Incarnation[max(0, len(cfg.Incarnation)-10):] + "-", // the end of a ULID is random
 		ReadTimeout: l.ReadTimeout, IdleTimeout: l.IdleTimeout, MaxHeader: l.MaxHeader, MaxBody: l.MaxBody,
 		MaxStreamsPerKey: r.maxStreamsPerKey, UploadSlack: l.UploadSlack,
 		Bodies: r.bodies, Operators: r.operators, Tenants: r.tenants, InFlight: r.inFlight, Rates: quota.NewRates(l.Rate),
@@ -218,6 +220,9 @@ func New(cfg Config) (*Router, error) {
 	})
 	return r, nil
 }
+
+// WatchSuspensions keeps track of the suspended accounts until ctx ends. Call it once the stores exist.
+func (r *Router) WatchSuspensions(ctx context.Context) { r.suspension.Run(ctx) }
 
 // Serve serves the public port. It returns nil after Shutdown.
 func (r *Router) Serve(l net.Listener) error { return r.edge.Serve(l) }
@@ -257,7 +262,7 @@ func (r *Router) onPanic(req *call.Request, p any) call.Response {
 
 // serve serves an authorized request from a caller.
 func (r *Router) serve(req *call.Request) call.Response {
-	resp := intake.Serve(req, r.confine)
+	resp := r.suspension.Serve(r.ctx, req)
 	if isStoreError(&resp) && errors.Is(r.cfg.Operator.Ready(), account.ErrStoreDamaged) {
 		return req.Reject(codes.StoreDamaged) // a retry can't help. Handlers often know only that the store has failed, and not why
 	}

@@ -23,6 +23,8 @@ import (
 	"session-manager/router/api/stories"
 	"session-manager/router/call"
 	"session-manager/router/internal/chatscope"
+	"session-manager/router/internal/intake"
+	"session-manager/router/internal/suspension"
 	"session-manager/router/keys"
 )
 
@@ -64,6 +66,11 @@ func (r *Router) newHandlers() {
 		Searcher:       func() api.Searcher { return cfg.Stores().Search },
 	}
 	r.chatScope = &chatscope.Guard{Next: r.dispatch, Chat: cfg.Chat, ChatLog: r.chats, StoreTimeout: l.RequestTimeout, Log: cfg.Log}
+	r.suspension = &suspension.Guard{
+		Store:    func() suspension.Store { return cfg.Stores().Plans },
+		Next:     func(req *call.Request) call.Response { return intake.Serve(req, r.confine) },
+		OnChange: r.receivers.Recheck,
+	}
 	r.media = media.New(r.api, cfg.Files)
 	r.admin = admin.New(admin.Config{
 		Node: cfg.Node, Version: cfg.Version, OpenAPI: openAPI, Operator: cfg.Operator, Placement: cfg.Placement, Webhooks: cfg.Webhooks,

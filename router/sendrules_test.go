@@ -19,7 +19,7 @@ var reachNoOne = map[string][]string{
 		"POST /webhooks/{id}/test", "POST /webhooks/{id}/rotate-secret", "POST /webhooks/{id}/redrive", "POST /webhooks/{id}/pause",
 		"POST /{id}/subscribed_apps", "DELETE /{id}/subscribed_apps", "POST /{id}", "POST /{id}/media",
 		"DELETE /{id}", "PUT /opt-outs/{number}", "DELETE /opt-outs/{number}", "DELETE /outbox/{id}", "DELETE /outbox",
-		"DELETE /contacts/{number}/data", "PATCH /session/settings", "POST /opt-outs", "PATCH /batches/{tag...}",
+		"DELETE /contacts/{number}/data", "PATCH /session/settings", "POST /opt-outs", "PATCH /batches/{tag...}", "PATCH /session/plan",
 		"PUT /chats/{chat}/bot-pause", "DELETE /chats/{chat}/bot-pause",
 	},
 	"it only queues messages, which obey the rules of POST /outbox when they leave": {"POST /chatwoot/{id}/{token}"},

@@ -117,12 +117,13 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	for _, path := range []string{
 		"/console/base.css", "/docs", "/docs/docs.js", "/key",
 		"/health", "/livez", "/readyz", "/", "/console.js", "/console.css", "/openapi.yaml", "/metrics", "/cluster", "/owners/N",
-		"/sessions", "/session", "/session/settings", "/status", "/passkey", "/webhooks", "/keys", "/audit",
+		"/sessions", "/session", "/session/settings", "/session/plan", "/status", "/passkey", "/webhooks", "/keys", "/audit",
 		"/api/session-manager/sessions/sender_N", "/api/whatsapp/N/status",
 	} {
 		must(200, "GET", path, c, nil, nil)
 	}
 	must(200, "POST", "/mcp", c, map[string]any{"jsonrpc": "2.0", "id": 1, "method": "tools/list"}, nil)
+	must(200, "PATCH", "/session/plan", c, map[string]any{"max_new_chats_per_day": 100_000}, nil)
 	must(200, "PATCH", "/session/settings", c, map[string]any{"device_name": "Shop", "label": "Sales", "proxy": nil}, nil)
 	must(204, "POST", "/presence", c, map[string]string{"state": "offline"}, nil)
 	must(204, "PUT", "/chats/"+f.ana+"/presence", c, nil, nil)

@@ -28,6 +28,7 @@ var ruleChecks = map[sendrules.Rule]struct {
 		f.callPerson(f.ana)
 		f.callPerson(f.group)
 	}, isRejected},
+	sendrules.Suspension: {func(f *ruleFixture) { f.setPlan(object{"suspended": true}) }, isRejected},
 	sendrules.Idempotency: {nil, func(f *ruleFixture, probe ruleProbe) bool {
 		f.mustPass(probe)
 		return f.mustPass(probe)

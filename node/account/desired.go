@@ -15,6 +15,7 @@ type Record struct {
 	Cliente     int64
 	Phone       string // "+549..."; empty if the account isn't paired
 	Label       string // from the settings
+	Plan        Plan
 	Desired     Desired
 	Restriction Restriction
 	// Last is the latest snapshot that the session saved, and Incarnation identifies the process that saved it.

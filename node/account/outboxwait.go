@@ -8,7 +8,7 @@ type WaitReason string
 // The reasons to wait.
 const (
 	WaitSendAt       WaitReason = "send_at"
-	WaitAccount      WaitReason = "account" // the account is not READY, or is recovering a gap
+	WaitAccount      WaitReason = "account" // the account is not READY, is suspended, or is recovering a gap
 	WaitPace         WaitReason = "pace"
 	WaitSendingHours WaitReason = "sending_hours"
 	WaitNewChatLimit WaitReason = "new_chat_limit" // the setting new_chats_per_day

@@ -18,7 +18,7 @@ type Plan struct {
 }
 
 // ErrAccountSuspended means that the account's plan forbids a request.
-var ErrAccountSuspended = codes.AccountSuspended.New("the account is suspended")
+var ErrAccountSuspended = codes.AccountSuspended.New("the account is suspended; contact your provider")
 
 // CheckActive returns ErrAccountSuspended if the account is suspended.
 func (p Plan) CheckActive() error {

@@ -53,7 +53,8 @@ func (r *Reader) Conditions(ctx context.Context, c ownership.Cliente, s account.
 	if err != nil {
 		return conditions, err
 	}
-	conditions.Rules = settings.Rules
+	conditions.Rules = settings.EffectiveRules()
+	conditions.IsOffline = conditions.IsOffline || settings.Plan.Suspended
 
 	if !conditions.IsOffline && account.WaitsForRecovery(settings.Rules, s.UnlinkedAt, time.Since(s.ConnectedAt)) {
 		gap, err := r.LastGap(ctx, c)
@@ -62,7 +63,7 @@ func (r *Reader) Conditions(ctx context.Context, c ownership.Cliente, s account.
 		}
 		conditions.IsOffline = gap.State == account.GapRecovering
 	}
-	if settings.Rules.NewChatsPerDay == 0 {
+	if conditions.Rules.NewChatsPerDay == 0 {
 		return conditions, nil
 	}
 
@@ -82,7 +83,7 @@ func (r *Reader) newForecast(ctx context.Context, c ownership.Cliente, item *acc
 	}
 
 	f.ahead = max(f.backlog.Unfinished-1, 0)
-	f.startsChat = !address.IsGroup(item.Chat) && (f.settings.Rules.NewChatsPerDay > 0 || f.backlog.LimitedUntil.After(f.from))
+	f.startsChat = !address.IsGroup(item.Chat) && (f.settings.EffectiveRules().NewChatsPerDay > 0 || f.backlog.LimitedUntil.After(f.from))
 	return f, nil
 }
 
@@ -142,7 +143,7 @@ func (f *forecast) isLate() bool {
 
 // departure returns when the item leaves, if it doesn't expire first.
 func (f *forecast) departure() time.Time {
-	rules := &f.settings.Rules
+	rules := f.settings.EffectiveRules()
 	start := f.from
 	if f.startsChat {
 		start = latest(start, f.backlog.LimitedUntil)
@@ -150,7 +151,7 @@ func (f *forecast) departure() time.Time {
 	start = rules.Hours.NextOpen(start)
 
 	// The outbox adds up to 50% to its pace.
-	interval := max(rules.OutboxPace()*5/4, time.Duration(f.settings.SendPace)*time.Millisecond, minInterval)
+	interval := max(rules.OutboxPace()*5/4, f.settings.MinSendInterval(), minInterval)
 	paced := rules.Hours.After(start, time.Duration(f.ahead)*interval)
 	if !f.startsChat || rules.NewChatsPerDay == 0 {
 		return paced

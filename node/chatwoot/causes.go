@@ -19,6 +19,7 @@ var waitCauses = map[account.WaitReason]string{
 }
 
 var failureCauses = map[string]string{
+	codes.AccountSuspended.Name:    "The number is suspended. Tell your administrator.",
 	codes.AccountStorageFull.Name:  "The number's storage is full. Tell your administrator.",
 	codes.GroupUnknown.Name:        "The group no longer exists.",
 	codes.InvalidRecipient.Name:    "The contact's phone number isn't valid.",

@@ -133,6 +133,8 @@ func (t *turn) resultOf(item *account.DueItem, err error) (r account.OutboxResul
 	case isPaced:
 		t.pause(paced.Remaining)
 		return r, false
+	case errors.Is(err, account.ErrAccountSuspended):
+		return r, false
 	case isNewChat:
 		return account.OutboxResult{
 			ID: item.ID, RetryAt: t.now().Add(minBackoff), WaitingFor: newChat.Reason, Attempts: item.Attempts, Held: true, Error: item.Error,

@@ -130,6 +130,11 @@ func (t *turn) expire(ctx context.Context) error {
 
 // send sends a reply, or else due items for as long as the pace, the sending hours and turnTime allow.
 func (t *turn) send(ctx context.Context) error {
+	if t.parts.Settings().Plan.Suspended { // the outbox isn't stuck, and resuming the account wakes it
+		t.next = time.Time{}
+		return nil
+	}
+
 	_, online := t.parts.Session.Online()
 	now := t.now()
 	if online { // the pace may have been lowered since the last message

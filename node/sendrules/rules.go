@@ -16,13 +16,14 @@ const (
 	Pace        Rule = "Pace"        // the request takes a turn under send_pace_ms
 	Storage     Rule = "Storage"     // an account at its storage limit is rejected
 	BotPause    Rule = "Bot pause"   // a request with unless_bot_paused is rejected in a paused chat, and beyond bot_turns_per_hour
+	Suspension  Rule = "Suspension"  // a suspended account is rejected
 	Idempotency Rule = "Idempotency" // a retry with the same key is replayed
 	Metrics     Rule = "Metrics"     // the outcome is counted in sends_total
 	Audit       Rule = "Audit"       // the request is recorded in the audit log
 )
 
 // Rules lists all rules.
-var Rules = []Rule{OptOuts, NewChats, Pace, Storage, BotPause, Idempotency, Metrics, Audit}
+var Rules = []Rule{OptOuts, NewChats, Pace, Storage, BotPause, Suspension, Idempotency, Metrics, Audit}
 
 // Kind is a row of the table: requests to which the same rules apply.
 type Kind struct {
@@ -41,3 +42,6 @@ type Exemption struct {
 func (k *Kind) Obeys(rule Rule) bool {
 	return !slices.ContainsFunc(k.Exempt, func(e Exemption) bool { return slices.Contains(e.Rules, rule) })
 }
+
+// IsMessage reports whether requests of this kind go through the send pipeline, which counts them.
+func (k *Kind) IsMessage() bool { return k.Obeys(Metrics) }

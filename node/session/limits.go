@@ -12,7 +12,7 @@ func (s *Session) readLimits(ctx context.Context) (account.Limits, error) {
 	if err != nil {
 		return account.Limits{}, err
 	}
-	rules := s.conn.Settings().Rules
+	rules := s.conn.Settings().EffectiveRules()
 	limits := account.Limits{
 		SendPace: s.sender.MinInterval(), OutboxPace: rules.OutboxPace(), NewChatsAllowed: rules.NewChatsPerDay,
 		Quota: report.Quota, Lock: report.Lock, CheckedAt: report.CheckedAt,

@@ -9,6 +9,7 @@ import (
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
+	"session-manager/router/keys"
 )
 
 // Erasures removes the stored data of deleted accounts and people.
@@ -79,8 +80,21 @@ func withWarning(resp call.Response, warning string) call.Response {
 // deleteAndCheckKeys handles DELETE /session on the node that received it. The warning names no key, because only operators may list them.
 func (h *Handler) deleteAndCheckKeys(ctx context.Context, req *call.Request) call.Response {
 	resp := h.deleteIfExists(ctx, req)
-	if resp.Status == http.StatusNoContent && h.HasKeys(req.Cliente) {
+	isDeleted := resp.Status == http.StatusNoContent
+	hasKeys := h.HasKeys(req.Cliente)
+	if isDeleted && hasKeys {
 		return withWarning(resp, keysNotRevoked)
+	}
+
+	// A tenant must not shed the plan by creating the account again, and the ID's next tenant must not inherit it.
+	if hasKeys || !req.HasScope(keys.Operator) || !isDeleted && resp.Status != http.StatusNotFound {
+		return resp
+	}
+	switch found, err := h.removePlan(ctx, req); {
+	case err != nil:
+		return req.Reject(codes.StoreUnavailable, "The account is deleted, but its plan isn't; retry")
+	case found && !isDeleted:
+		return call.NoContent
 	}
 	return resp
 }

@@ -40,7 +40,7 @@ type Handler struct {
 
 	Sessions func() Sessions
 	Settings func() SettingsStore
-	Plans    func() PlanStore // returns nil while this node is starting
+	Plans    func() PlanStore
 	Sends    func() Sends
 	ChatLog  func() chats.Log
 	Searcher func() Searcher

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -17,6 +18,7 @@ import (
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
 	"session-manager/router/internal/rest"
+	"session-manager/router/internal/suspension"
 	"session-manager/router/keys"
 )
 
@@ -37,8 +39,11 @@ func (h *Handler) planRoutes() []call.Action {
 	}
 }
 
-// PlanStore changes the plans of accounts. SettingsStore reads them.
+// PlanStore holds the plans of accounts.
 type PlanStore interface {
+	suspension.Store
+	// FirstExpiry returns when the first of an account's queued items expires, or the zero time if there is none.
+	FirstExpiry(ctx context.Context, c ownership.Cliente) (time.Time, error)
 	ChangePlan(ctx context.Context, c ownership.Cliente, caller account.AuditEntry, change func(*account.Plan)) (account.Plan, error)
 }
 
@@ -65,16 +70,39 @@ func planOf(p account.Plan) planBody {
 
 // showPlan handles GET /session/plan. The account need not exist.
 func (h *Handler) showPlan(ctx context.Context, req *call.Request) call.Response {
-	store := h.Settings()
+	store := h.Plans()
 	if store == nil {
 		return rest.RejectError(h.Log, req, rest.ErrStarting)
 	}
 
-	set, err := store.Settings(ctx, req.Cliente)
+	plan, err := store.Plan(ctx, req.Cliente)
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
 	}
-	return call.JSON(http.StatusOK, planOf(set.Plan))
+	return h.planWithLosses(ctx, req, plan)
+}
+
+// lossesBody says when a suspension begins to lose something. A nil time means never.
+type lossesBody struct {
+	OutboxAt *string `json:"outbox_at"`
+	EventsAt *string `json:"events_at"`
+}
+
+// planWithLosses builds the response of both routes. For an active account, the losses are those of a suspension that begins now.
+func (h *Handler) planWithLosses(ctx context.Context, req *call.Request, plan account.Plan) call.Response {
+	expiry, err := h.Plans().FirstExpiry(ctx, req.Cliente)
+	if err != nil {
+		return rest.RejectError(h.Log, req, err)
+	}
+
+	losses := lossesBody{OutboxAt: rest.TimeOrNull(expiry)}
+	if retention := plan.Retention(h.Retention()); retention > 0 {
+		losses.EventsAt = rest.TimeOrNull(cmp.Or(plan.SuspendedAt, time.Now()).Add(retention))
+	}
+	return call.JSON(http.StatusOK, struct {
+		planBody
+		Losses lossesBody `json:"losses"`
+	}{planOf(plan), losses})
 }
 
 // changePlan handles PATCH /session/plan.
@@ -99,12 +127,33 @@ func (h *Handler) changePlan(ctx context.Context, req *call.Request) call.Respon
 		return rest.RejectError(h.Log, req, err)
 	}
 
-	resp := call.JSON(http.StatusOK, planOf(plan))
 	if h.IsOwned(req.Cliente) && !h.applySettings(req) || h.WakeOutbox(ctx, req.Cliente) != nil {
-		resp = req.Reject(codes.SettingsNotApplied)
+		return req.Reject(codes.SettingsNotApplied)
 	}
+
+	resp := h.planWithLosses(ctx, req, plan)
 	resp.Audit.Changed = slices.Sorted(maps.Keys(patch))
+
+	// The caller's next request may reach any node. SuspendedAt can be from a clock that is ahead, hence the limit.
+	select {
+	case <-time.After(min(time.Until(plan.SuspendedAt.Add(suspension.Delay)), suspension.Delay)):
+	case <-ctx.Done():
+	}
 	return resp
+}
+
+// removePlan deletes the plan of an account that has no owner, and reports whether it had one.
+func (h *Handler) removePlan(ctx context.Context, req *call.Request) (found bool, err error) {
+	store := h.Plans()
+	if store == nil {
+		return false, nil
+	}
+
+	_, err = store.ChangePlan(ctx, req.Cliente, req.AuditCaller(), func(plan *account.Plan) {
+		found = *plan != account.Plan{}
+		*plan = account.Plan{}
+	})
+	return found, err
 }
 
 // applyPlanPatch sets the fields that patch has. Its errors don't depend on plan.

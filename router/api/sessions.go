@@ -54,6 +54,7 @@ type accountBody struct {
 	LastError   *ErrorSummary     `json:"last_error"`
 	Restriction *restrictionBody  `json:"restriction"`
 	Desired     account.Desired   `json:"desired"`
+	Suspended   bool              `json:"suspended,omitempty"`
 	// LastPhone is the number of an account that was unlinked, until it is linked again.
 	LastPhone string `json:"last_phone,omitempty"`
 	// PhoneSeenAt is the last sign of life from the phone of a linked account.
@@ -81,7 +82,7 @@ func accountOf(a *Account) accountBody {
 	snap := &a.Snapshot
 	b := accountBody{
 		Cliente: a.Cliente, State: snap.State, Name: rest.OrNull(snap.Name), Owner: rest.OrNull(a.Owner), Epoch: rest.OrNull(a.Epoch),
-		ConnectedAt: rest.TimeOrNull(snap.ConnectedAt), Desired: account.Running, Label: rest.OrNull(a.Label),
+		ConnectedAt: rest.TimeOrNull(snap.ConnectedAt), Desired: account.Running, Label: rest.OrNull(a.Label), Suspended: a.Plan.Suspended,
 	}
 	if snap.Stopped {
 		b.Desired = account.Stopped
@@ -159,6 +160,7 @@ func (h *Handler) show(ctx context.Context, req *call.Request, snap account.Snap
 			h.Log.Warn("reading the account's label failed", "cliente", req.Cliente, "err", err, "request_id", req.RequestID)
 		}
 		a.Label = set.Label
+		a.Plan = set.Plan
 	}
 	return call.JSON(http.StatusOK, accountOf(&a))
 }
@@ -184,6 +186,7 @@ func rejectLifecycle(req *call.Request, err error) call.Response {
 type Account struct {
 	Cliente ownership.Cliente
 	Label   string
+	Plan    account.Plan
 	account.Snapshot
 	Owner string // name of the owning node, if any
 	Epoch string // ownership epoch, if there is an owner
@@ -216,6 +219,7 @@ type accountDetailBody struct {
 	Storage  storageBody            `json:"storage"`
 	History  *payload.HistoryImport `json:"history"`
 	LastGap  *gapBody               `json:"last_gap,omitempty"`
+	Plan     planBody               `json:"plan"`
 
 	RetentionSeconds int64 `json:"retention_seconds"`
 }
@@ -263,7 +267,7 @@ func Detail(a *Account, q account.Queues) call.Response {
 	}
 	return call.JSON(http.StatusOK, accountDetailBody{
 		accountOf(a), p, queueBody{q.Events, q.Sends}, webhookStatsBody{q.DisabledWebhooks, q.DeadLetters}, storageOf(a.Storage),
-		payload.NewHistoryImport(a.History.At(time.Now())), gapOf(a.LastGap), int64(a.Retention.Seconds()),
+		payload.NewHistoryImport(a.History.At(time.Now())), gapOf(a.LastGap), planOf(a.Plan), int64(a.Retention.Seconds()),
 	})
 }
 

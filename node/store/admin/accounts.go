@@ -12,6 +12,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
+	"session-manager/node/store/settings"
 	"session-manager/node/store/webhooks"
 )
 
@@ -78,7 +79,11 @@ func (a *Accounts) queryEntries(ctx context.Context, query string, args ...any) 
 	all, err := dbutil.ConvertRowFn[account.Record](func(row dbutil.Scannable) (e account.Record, err error) {
 		var jid, snapshot string
 		var since int64
-		err = row.Scan(&e.Cliente, &jid, &e.Restriction.Code, &e.Restriction.Reason, &since, &e.Desired, &e.Incarnation, &snapshot, &e.Label)
+		var plan settings.PlanRow
+		fields := []any{&e.Cliente, &jid, &e.Restriction.Code, &e.Restriction.Reason, &since, &e.Desired, &e.Incarnation, &snapshot, &e.Label}
+		err = row.Scan(append(fields, plan.Fields()...)...)
+
+		e.Plan = plan.Plan()
 		if err != nil {
 			return e, err
 		}

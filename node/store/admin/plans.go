@@ -2,6 +2,8 @@ package admin
 
 import (
 	"context"
+	"database/sql"
+	"errors"
 	"time"
 
 	"go.mau.fi/util/dbutil"
@@ -15,7 +17,7 @@ import (
 // Release 1.0 would ignore a plan, and send for a suspended account.
 var planFeature = Feature{Name: "PATCH /session/plan", Version: 2}
 
-// Plans changes the plans of accounts. They are read with the settings.
+// Plans stores the plans of accounts. An account's owner reads its plan with the settings.
 type Plans struct {
 	db       *database.Client
 	versions *Versions
@@ -24,6 +26,16 @@ type Plans struct {
 // NewPlans returns the plans in db.
 func NewPlans(db *database.Client, versions *Versions) *Plans {
 	return &Plans{db: db, versions: versions}
+}
+
+// Plan returns the plan of an account, or the zero Plan if it has none.
+func (s *Plans) Plan(ctx context.Context, c ownership.Cliente) (account.Plan, error) {
+	var row settings.PlanRow
+	err := s.db.QueryRow(ctx, "SELECT "+settings.PlanColumns+" FROM plans WHERE cliente = $1", int64(c)).Scan(row.Fields()...)
+	if errors.Is(err, sql.ErrNoRows) {
+		return account.Plan{}, nil
+	}
+	return row.Plan(), s.db.WrapError(err)
 }
 
 // ChangePlan applies change to an account's plan while it is locked, and returns the result. change may be called more than once. The
@@ -77,4 +89,12 @@ func (s *Plans) SuspendedAccounts(ctx context.Context) ([]ownership.Cliente, err
 	rows, err := s.db.Query(ctx, "SELECT cliente FROM plans WHERE suspended_at > 0 ORDER BY cliente")
 	all, err := dbutil.NewRowIterWithError(rows, dbutil.ScanSingleColumn[ownership.Cliente], err).AsList()
 	return all, s.db.WrapError(err)
+}
+
+// FirstExpiry returns when the first of an account's queued items expires, or the zero time if there is none.
+func (s *Plans) FirstExpiry(ctx context.Context, c ownership.Cliente) (time.Time, error) {
+	var first int64
+	err := s.db.QueryRow(ctx, `SELECT COALESCE(MIN(deadline), 0) FROM outbox_items
+		WHERE cliente = $1 AND finished_at = 0 AND message IS NOT NULL`, int64(c)).Scan(&first)
+	return database.FromMicros(first), s.db.WrapError(err)
 }

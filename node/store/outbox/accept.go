@@ -19,7 +19,7 @@ import (
 var errKeyTaken = errors.New("an item is already stored under this key")
 
 // Accept adds a message to an account's outbox. If its key already has an item, Accept returns that one, and replayed is true. It fails
-// with ErrNoAccount, ErrKeyReused, ErrOutboxFull, ErrStorageFull or ErrExpiresEarly.
+// with ErrNoAccount, ErrAccountSuspended, ErrKeyReused, ErrOutboxFull, ErrStorageFull or ErrExpiresEarly.
 func (s *Store) Accept(
 	ctx context.Context, c ownership.Cliente, r account.OutboxRequest,
 ) (_ account.OutboxItem, replayed bool, _ error) {
@@ -44,7 +44,7 @@ func (s *Store) Accept(
 		s.Storage.Add(c, itemSize(message, files))
 		return item, false, nil
 	case errors.Is(err, errKeyTaken), errors.Is(err, account.ErrOutboxFull), errors.Is(err, account.ErrExpiresEarly),
-		errors.Is(err, account.ErrStorageFull),
+		errors.Is(err, account.ErrStorageFull), errors.Is(err, account.ErrAccountSuspended),
 		errors.Is(err, account.ErrNoAccount): // items outlast an abandoned pairing, so even this error must not hide one from a retry
 		earlier, keyErr := s.ItemByKey(ctx, c, r.Message.Key, r.Message.BodyHash)
 		if !errors.Is(keyErr, account.ErrNoOutboxItem) {
@@ -98,9 +98,12 @@ func (s *Store) insert(
 		return item, err
 	}
 	// The account is read after the lock, so that an erasure that finished in between can't leave a new outbox behind.
-	phone, err := s.phoneOf(ctx, c)
+	phone, isSuspended, err := s.readAccount(ctx, c)
 	if err != nil {
 		return item, err
+	}
+	if isSuspended && r.Message.Change == nil { // a help desk can't repeat a deletion, so that waits
+		return item, rejection{account.ErrAccountSuspended}
 	}
 	if item, err = newItem(q, r); err != nil {
 		return item, rejection{err}
@@ -182,20 +185,22 @@ func newItem(q lockedQueue, r *account.OutboxRequest) (account.OutboxItem, error
 	return item, nil
 }
 
-// phoneOf returns the number that an account is or was last linked to, or "" if there is none.
-func (s *Store) phoneOf(ctx context.Context, c ownership.Cliente) (string, error) {
+// readAccount returns the number that an account is or was last linked to, or "" if there is none, and whether it is suspended.
+func (s *Store) readAccount(ctx context.Context, c ownership.Cliente) (phone string, isSuspended bool, err error) {
 	var jid, snapshot sql.NullString
-	err := s.db.QueryRow(ctx, `SELECT c.jid, s.snapshot FROM clientes c LEFT JOIN states s ON s.cliente = c.cliente AND c.jid IS NULL
-		WHERE c.cliente = $1 AND c.desired <> 'deleted'`, int64(c)).Scan(&jid, &snapshot)
+	err = s.db.QueryRow(ctx, `SELECT c.jid, s.snapshot, EXISTS (SELECT 1 FROM plans p WHERE p.cliente = $1 AND suspended_at > 0)
+		FROM clientes c LEFT JOIN states s ON s.cliente = c.cliente AND c.jid IS NULL
+		WHERE c.cliente = $1 AND c.desired <> 'deleted'`, int64(c)).Scan(&jid, &snapshot, &isSuspended)
 	if errors.Is(err, sql.ErrNoRows) {
-		return "", rejection{account.ErrNoAccount}
+		return "", false, rejection{account.ErrNoAccount}
 	}
 	if err != nil || !snapshot.Valid {
-		return contacts.PhoneOf(jid.String), err
+		return contacts.PhoneOf(jid.String), isSuspended, err
 	}
+
 	var last account.Snapshot
 	err = json.Unmarshal([]byte(snapshot.String), &last)
-	return cmp.Or(last.LastPhone, last.Phone), err
+	return cmp.Or(last.LastPhone, last.Phone), isSuspended, err
 }
 
 func (s *Store) lockOrCreateQueue(ctx context.Context, c ownership.Cliente) (lockedQueue, error) {

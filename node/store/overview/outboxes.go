@@ -41,18 +41,19 @@ func (p *Problems) PausedOutboxes(ctx context.Context, among []ownership.Cliente
 
 // scanOutbox reads a row of pausedOutboxesSQL. WaitingFor is empty if nothing holds the outbox up.
 func scanOutbox(row dbutil.Scannable, now time.Time) (found account.OutboxProblem, err error) {
+	var settings account.Settings
 	var text string
 	var isDue bool
 	var newChats int
 	var pausedUntil, firstNewChat int64
-	err = row.Scan(&found.Cliente, &found.Label, &text, &found.Waiting, &found.WaitingFor, &isDue, &pausedUntil, &newChats, &firstNewChat)
+	err = row.Scan(&found.Cliente, &found.Label, &text, &found.Waiting, &found.WaitingFor, &isDue, &pausedUntil, &newChats, &firstNewChat,
+		&settings.Plan.MaxNewChatsPerDay)
 	if err != nil {
 		return found, err
 	}
 
-	var settings account.Settings
 	_ = json.Unmarshal([]byte(text), &settings) // unreadable settings stop the account, which its state shows
-	rules := settings.Rules
+	rules := settings.EffectiveRules()
 
 	if pausedUntil > database.Micros(now) { // this is listed even if no item waits
 		found.WaitingFor = account.WaitRestriction

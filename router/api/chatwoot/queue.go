@@ -38,7 +38,8 @@ func (c *callback) queue(ctx context.Context, failed []account.ChatwootMessage) 
 	if cause, ok := errors.AsType[rejection](err); ok {
 		return c.bridge.Fail(ctx, c.webhook, c.Conversation.ID, c.ID, string(cause))
 	}
-	if errors.Is(err, account.ErrOutboxFull) || errors.Is(err, account.ErrStorageFull) || errors.Is(err, account.ErrNoAccount) {
+	if errors.Is(err, account.ErrOutboxFull) || errors.Is(err, account.ErrStorageFull) || errors.Is(err, account.ErrNoAccount) ||
+		errors.Is(err, account.ErrAccountSuspended) {
 		code, _ := codes.Of(err)
 		return c.bridge.Fail(ctx, c.webhook, c.Conversation.ID, c.ID, chatwoot.CauseOf(code.Name))
 	}

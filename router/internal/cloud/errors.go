@@ -67,6 +67,7 @@ var byCode = map[metaError][]*codes.Code{
 	metaNotFound:          {codes.MethodNotAllowed},
 	metaUndeliverable:     {codes.NotOnWhatsApp, codes.RecipientRefused},
 	metaOptedOut:          {codes.RecipientOptedOut},
+	metaBanned:            {codes.AccountSuspended},
 	metaUnknownGroup:      {codes.GroupUnknown},
 	metaSpamLimit:         {codes.ReachoutLocked, codes.NewChatLimit},
 	metaRejected:          {codes.SendRefused},

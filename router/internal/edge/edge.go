@@ -43,6 +43,7 @@ type Config struct {
 	Audit       func(req *call.Request, start time.Time, e account.AuditEntry) // called after an audited request
 	Observe     func(a *call.Action, status int, took time.Duration)
 	OnPanic     func(req *call.Request, p any) call.Response // returns the response for a request that panicked
+	EndsStream  func(req *call.Request) bool                 // reports whether a stream must end although its key is valid
 
 	Keys            *keys.File // API keys of the public port; nil if none are required
 	DefaultCliente  ownership.Cliente

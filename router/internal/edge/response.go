@@ -78,7 +78,7 @@ func (s *Server) stream(ctx *fasthttp.RequestCtx, req *call.Request, source sse.
 		if conn, ok := ctx.Conn().(interface{ setStallTimeout(time.Duration) error }); ok {
 			_ = conn.setStallTimeout(sse.StallTimeout) // if this fails, so does the next write
 		}
-		credential := sse.Credential{Key: req.KeyName(), Valid: func() bool { return s.streamAllowed(req) }}
+		credential := sse.Credential{Key: req.KeyName(), Valid: func() bool { return s.streamAllowed(req) && !s.cfg.EndsStream(req) }}
 		if req.Grant != nil {
 			credential.Expires = req.Grant.Expires
 		}

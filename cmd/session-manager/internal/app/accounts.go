@@ -117,7 +117,7 @@ func (a accountLister) Get(ctx context.Context, c ownership.Cliente) (api.Accoun
 // runs.
 func (a accountLister) describe(e *account.Record) api.Account {
 	c := ownership.Cliente(e.Cliente)
-	info := api.Account{Cliente: c, Label: e.Label, Snapshot: e.Last}
+	info := api.Account{Cliente: c, Label: e.Label, Plan: e.Plan, Snapshot: e.Last}
 	owner, owned := a.view.Owner(c)
 	if owned {
 		info.Owner, info.Epoch = owner.Process.Node, a.token(owner.Revision).String()

@@ -162,6 +162,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		if apiKeys != nil {
 			servers.Go(func() { apiKeys.Share(running, a.store.Keys, o.Log) })
 		}
+		servers.Go(func() { r.WatchSuspensions(running) })
 		a.startLoops()
 		a.announceReady(running, ports.public.Addr().String(), ports.peer.Addr().String())
 		<-running.Done()

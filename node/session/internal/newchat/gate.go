@@ -85,7 +85,7 @@ func (g *Gate) check(ctx context.Context, to types.JID, fromOutbox bool) (uncoun
 			return nil, err
 		}
 	}
-	if pausedUntil.IsZero() && g.conn.Settings().Rules.NewChatsPerDay == 0 {
+	if pausedUntil.IsZero() && g.conn.Settings().EffectiveRules().NewChatsPerDay == 0 {
 		return nil, nil
 	}
 	person, err := g.recipients.Addresses(ctx, to)
@@ -130,7 +130,7 @@ func (g *Gate) isNew(ctx context.Context, person []types.JID) (bool, error) {
 // Usage returns how many chats count against the setting new_chats_per_day, and when it allows another one. next is zero if it does now.
 // Without the setting, both results are zero.
 func (g *Gate) Usage(ctx context.Context) (used int, next time.Time, err error) {
-	allowed := g.conn.Settings().Rules.NewChatsPerDay
+	allowed := g.conn.Settings().EffectiveRules().NewChatsPerDay
 	if allowed == 0 {
 		return 0, next, nil
 	}

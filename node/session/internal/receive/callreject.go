@@ -69,7 +69,7 @@ func (cs *Calls) autoReject(connCtx context.Context, client *whatsmeow.Client, c
 		return
 	}
 	cs.endCall(connCtx, c, payload.CallRejected, time.Now())
-	if settings.RejectCallsText != "" && !c.Group {
+	if settings.RejectCallsText != "" && !c.Group && !settings.Plan.Suspended {
 		cs.conn.Node.Work.Go(func() { cs.Reply(c, settings.RejectCallsText) })
 	}
 }

@@ -77,7 +77,7 @@ func isLiveMessage(e account.Event) bool {
 // owner may have died before it replied.
 func (rc *Receiver) confirmOptOut(connCtx context.Context, k *optout.Keyword, to string) error {
 	text := rc.conn.Settings().Rules.OptOutReply
-	if !k.OptOut || text == "" {
+	if !k.OptOut || text == "" || rc.conn.Settings().Plan.Suspended {
 		return nil
 	}
 	key, err := rc.optOuts.ReplyKey(connCtx, k)

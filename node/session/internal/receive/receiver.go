@@ -278,7 +278,7 @@ func (rc *Receiver) recordDelivery(connCtx context.Context, client *whatsmeow.Cl
 
 // markRead sends a read receipt for a message, if the account's settings ask for that.
 func (rc *Receiver) markRead(ctx context.Context, client *whatsmeow.Client, info *types.MessageInfo) {
-	if !rc.conn.Settings().MarkRead || info.IsFromMe {
+	if set := rc.conn.Settings(); !set.MarkRead || set.Plan.Suspended || info.IsFromMe {
 		return
 	}
 	if err := client.MarkRead(ctx, []types.MessageID{info.ID}, time.Now(), info.Chat, info.Sender); err != nil {

@@ -34,6 +34,7 @@ var outcomes = []struct {
 	{account.ErrNotChannelAdmin, "not_admin"},
 	{account.ErrStoryPrivacy, "invalid"}, {account.ErrStoryNotFound, "invalid"}, {account.ErrStoryNoRecipients, "reached_nobody"},
 	{account.ErrOptedOut, "opted_out"}, {account.ErrOutboxItemGone, "withdrawn"}, {account.ErrStorageFull, "storage_full"},
+	{account.ErrAccountSuspended, "account_suspended"},
 	{account.ErrNoResponse, "no_answer"}, {account.ErrKeyReused, "key_reused"},
 	{account.ErrStoreFailed, "store_failed"}, {account.ErrStoreUnavailable, "store_unavailable"}, {account.ErrBusy, "busy"},
 	{account.ErrIndexing, "busy"}, {account.ErrBotPaused, "bot_paused"},

@@ -89,6 +89,7 @@ func (p *pipeline) send(ctx context.Context) (err error) {
 
 	for _, step := range []func(context.Context) error{
 		p.recognizeRetry,
+		p.checkSuspension,
 		p.checkStorage,
 		p.recipient.Check, // before the lookup, so that a rejected message causes no query
 		p.Carrier.Resolve,
@@ -98,7 +99,8 @@ func (p *pipeline) send(ctx context.Context) (err error) {
 		p.checkPace,
 		p.build,
 		p.waitForTurn,
-		p.recognizeRetry, // this step and the next two check again, because the message may have waited
+		p.recognizeRetry, // this step and the next three check again, because the message may have waited
+		p.checkSuspension,
 		p.checkBotPause,
 		p.recipient.Reserve,
 		p.countBotTurn,

@@ -107,5 +107,5 @@ func (s *Sender) LastSlot() time.Time {
 // MinInterval returns the minimum time between two new messages: the larger of the account's and the node's setting. Up
 // to 50% random jitter is added to it.
 func (s *Sender) MinInterval() time.Duration {
-	return max(s.minPause, time.Duration(s.conn.Settings().SendPace)*time.Millisecond)
+	return max(s.minPause, s.conn.Settings().MinSendInterval())
 }

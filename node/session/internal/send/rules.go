@@ -101,6 +101,11 @@ func (r *Recipient) checkUnreadable(ctx context.Context) error {
 	return r.sender.optOuts.CheckUnreadable(ctx, addr.Strings(addresses))
 }
 
+// checkSuspension returns ErrAccountSuspended if an operator has suspended the account. No kind of message is exempt.
+func (p *pipeline) checkSuspension(context.Context) error {
+	return p.sender.conn.Settings().Plan.CheckActive()
+}
+
 // checkStorage returns ErrStorageFull if the storage limit rejects a message. An item of the outbox was checked when it was accepted, and
 // a message that may have been sent must be able to complete.
 func (p *pipeline) checkStorage(ctx context.Context) error {
@@ -121,5 +126,5 @@ func (p *pipeline) checkStorage(ctx context.Context) error {
 // isRuleError reports whether the opt-out list, a limit on new chats, the storage limit or a paused bot has rejected a message.
 func isRuleError(err error) bool {
 	return errors.Is(err, account.ErrOptedOut) || errors.Is(err, account.ErrStorageFull) || errors.Is(err, account.ErrBotPaused) ||
-		errors.Is(err, sendrules.ErrAwaitingCopy) || errors.Is(err, sendrules.ErrNoCopy) || errors.As(err, new(*account.NewChatError))
+		errors.Is(err, account.ErrAccountSuspended) || errors.Is(err, sendrules.ErrAwaitingCopy) || errors.Is(err, sendrules.ErrNoCopy) || errors.As(err, new(*account.NewChatError))
 }

@@ -1,11 +1,12 @@
 -- Reads the outboxes that have unfinished items, or that may start no chats at time $1 because WhatsApp has rejected one.
 --
 -- The columns are: the account; its label; its settings; the number of unfinished items; the limit for which an item waits, or '';
--- whether an item is due; the end of the pause after a rejection; and the number of chats started after the time $2, with the first of
--- their times.
+-- whether an item is due; the end of the pause after a rejection; the number of chats started after the time $2, with the first of
+-- their times; and the plan's limit on new chats.
 SELECT outboxes.*,
 	(SELECT count(*) FROM new_chats n WHERE n.cliente = outboxes.cliente AND started_at > $2::bigint),
-	(SELECT COALESCE(MIN(started_at), 0) FROM new_chats n WHERE n.cliente = outboxes.cliente AND started_at > $2::bigint)
+	(SELECT COALESCE(MIN(started_at), 0) FROM new_chats n WHERE n.cliente = outboxes.cliente AND started_at > $2::bigint),
+	COALESCE((SELECT max_new_chats_per_day FROM plans p WHERE p.cliente = outboxes.cliente), 0)
 FROM (
 	SELECT cliente, (SELECT label FROM settings s WHERE s.cliente = q.cliente) AS label,
 		(SELECT s.settings FROM settings s WHERE s.cliente = q.cliente) AS settings, open_items,
