@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -44,8 +45,28 @@ func TestRollingUpgradeFromRelease10AndBack(t *testing.T) {
 		}
 	}
 
+	f.endRollback()
 	finishTraffic()
 	f.wantNoViolations(0)
+}
+
+// endRollback checks that without --keep-rollback, a new feature waits only for the last node of release 1.0.
+func (f *rollingFixture) endRollback() {
+	nodes := f.Nodes()
+	f.roll(nodes[0], false)
+	for _, n := range nodes[1:] {
+		n.SetExtraArgs()
+		f.switchProgram(n, currentProgram(f.t))
+	}
+
+	suspend := object{"suspended": true}
+	if text := f.mustDo(nodes[1], "PATCH", "/session/plan", f.accounts[0], suspend, 503, nil); !strings.Contains(text, "UPGRADE_INCOMPLETE") {
+		f.t.Errorf("a suspension beside release 1.0: %s", text)
+	}
+
+	f.switchProgram(nodes[0], currentProgram(f.t))
+	f.mustDo(nodes[1], "PATCH", "/session/plan", f.accounts[0], suspend, 200, nil)
+	f.waitBodyAt(nodes[1], "/cluster", `"possible":false`)
 }
 
 // rollingFixture is a cluster whose nodes run either release 1.0 or this tree. The features use the first account, and the traffic uses

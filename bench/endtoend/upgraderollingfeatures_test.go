@@ -18,6 +18,7 @@ var rollingFeatures = []func(*rollingFixture) (check func(*cluster.Node)){
 	(*rollingFixture).webhookOptionsSurvive, // harmless
 	(*rollingFixture).repliesResetUnread,    // harmless
 	(*rollingFixture).versionsAreShown,      // harmless
+	(*rollingFixture).plansAreRefused,       // refused
 
 	(*rollingFixture).pollsWithAddedOptionsAreRead, // harmless
 	(*rollingFixture).disappearingMessagesOpen,     // harmless
@@ -45,6 +46,16 @@ func (f *rollingFixture) versionsAreShown() func(*cluster.Node) {
 			if !slices.ContainsFunc(got["nodes"].([]any), func(listed any) bool { return includes(listed, want) }) {
 				f.t.Fatalf("%s lists the nodes %v, want one with %v", n.Name(), got["nodes"], want)
 			}
+		}
+	}
+}
+
+func (f *rollingFixture) plansAreRefused() func(*cluster.Node) {
+	return func(n *cluster.Node) {
+		want := map[bool]int{true: 409, false: 404}[f.isUpgraded[n]]
+		response, text := f.roundTrip(n, "", keyedRequest{method: "PATCH", path: "/session/plan", body: object{"suspended": true}})
+		if response.StatusCode != want {
+			f.t.Fatalf("a suspension at %s: %s %s, want %d", n.Name(), response.Status, text, want)
 		}
 	}
 }

@@ -31,6 +31,7 @@ var yearTransitions = []transition{
 	{"logout", (*workingYear).logOut},
 	{"stop", (*workingYear).stopAndStart},
 	{"ban", (*workingYear).ban},
+	{"suspend", (*workingYear).suspend},
 	{"kill", (*workingYear).kill},
 	{"restore", (*workingYear).restore},
 	{"erase", (*workingYear).eraseCustomers},
@@ -140,6 +141,34 @@ func (y *workingYear) ban() {
 	y.tell("The ban ends.")
 	y.must(y.Emulator.ClearFaults(waitCtx(y.t)))
 	y.command("restart")
+}
+
+// suspend has due offers and a restart during a suspension, in which a STOP counts but gets no reply.
+func (y *workingYear) suspend() {
+	y.closeHours()
+	y.arrival = arrivesAtLogin
+	y.queueOffers()
+
+	y.tell("The account is suspended, and the node is killed and starts again.")
+	y.setPlan(object{"suspended": true})
+	y.openHours()
+	y.must(y.node.Restart(testCtx(y.t)))
+	y.checkState("READY")
+
+	y.arrival = arrivesNow
+	for _, c := range y.customers {
+		y.ask(c)
+	}
+	c := y.customers[1]
+	y.tell("%s writes STOP.", y.names[c])
+	y.say(c, "STOP")
+	y.written++
+	c.optedOut = true
+	y.waitBodyAt(y.node, "/metrics", `sends_total{outcome="account_suspended"} 1`)
+	y.checkBacklog()
+
+	y.tell("The account is resumed.")
+	y.setPlan(object{"suspended": false})
 }
 
 func (y *workingYear) kill() {

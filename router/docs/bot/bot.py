@@ -186,7 +186,7 @@ def whatsapp(
             details = error.read()
             if b"IDEMPOTENCY_KEY_REUSED" in details:  # The burst has its reply already.
                 return details
-            if b"BOT_PAUSED" in details or b"RECIPIENT_OPTED_OUT" in details:
+            if any(code in details for code in (b"BOT_PAUSED", b"RECIPIENT_OPTED_OUT", b"ACCOUNT_SUSPENDED")):
                 raise NoReplyNeeded from error
             if error.code not in (429, 502, 503, 504):
                 raise RuntimeError(details) from error

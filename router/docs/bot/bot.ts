@@ -184,7 +184,7 @@ async function whatsapp(account: number, route: string, { body, key = '', second
 
     const details = await content.text()
     if (details.includes('IDEMPOTENCY_KEY_REUSED')) return content // The burst has its reply already.
-    throw /BOT_PAUSED|RECIPIENT_OPTED_OUT/.test(details) ? new NoReplyNeeded() : new Error(details)
+    throw /BOT_PAUSED|RECIPIENT_OPTED_OUT|ACCOUNT_SUSPENDED/.test(details) ? new NoReplyNeeded() : new Error(details)
   }
   throw new Unavailable(route)
 }

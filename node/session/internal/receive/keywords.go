@@ -77,7 +77,7 @@ func isLiveMessage(e account.Event) bool {
 // owner may have died before it replied.
 func (rc *Receiver) confirmOptOut(connCtx context.Context, k *optout.Keyword, to string) error {
 	text := rc.conn.Settings().Rules.OptOutReply
-	if !k.OptOut || text == "" || rc.conn.Settings().Plan.Suspended {
+	if !k.OptOut || text == "" {
 		return nil
 	}
 	key, err := rc.optOuts.ReplyKey(connCtx, k)
@@ -93,7 +93,9 @@ func (rc *Receiver) confirmOptOut(connCtx context.Context, k *optout.Keyword, to
 		for errors.Is(err, account.ErrNotReady) && rc.conn.WaitReady(ctx, true) { // a queued keyword may arrive before READY
 			_, err = rc.sender.Send(ctx, m)
 		}
-		if err != nil && !errors.Is(err, account.ErrKeyReused) { // ErrKeyReused means that an earlier text was sent
+
+		// ErrKeyReused means that an earlier text was sent.
+		if err != nil && !errors.Is(err, account.ErrKeyReused) && !errors.Is(err, account.ErrAccountSuspended) {
 			rc.conn.Log.Warn("replying to an opt-out failed", "err", err)
 		}
 	})
