@@ -38,6 +38,9 @@ func TestInvitedAccountsAreListedInPages(t *testing.T) {
 					if e.Cliente <= after {
 						t.Fatalf("got account %d after %d", e.Cliente, after)
 					}
+					if e.Plan.Suspended != (e.Cliente == 6) {
+						t.Errorf("account %d has the plan %+v", e.Cliente, e.Plan)
+					}
 					got[e.Cliente] = *e.Setup
 					after = e.Cliente
 				}

@@ -63,7 +63,7 @@ func (a *Accounts) storedInvitations(
 ) (map[ownership.Cliente]account.Record, error) {
 	scan := func(row dbutil.Scannable) (e account.Record, err error) {
 		e.Setup = new(account.Setup)
-		err = row.Scan(&e.Cliente, &e.Label, &e.Setup.Settings, &e.Setup.Webhook, &e.Setup.LinkingURL, &e.Setup.Plan)
+		err = row.Scan(&e.Cliente, &e.Label, &e.Setup.Settings, &e.Setup.Webhook, &e.Setup.LinkingURL, &e.Setup.Plan, &e.Plan.Suspended)
 		return e, err
 	}
 
