@@ -8019,6 +8019,7 @@ components:
             - `SESSION_NOT_FOUND` (404): The account doesn't exist
             - `SESSION_NOT_READY` (409): The account's state doesn't allow this request; `message` names the state
             - `SESSION_STOPPED` (409): The account is stopped; call `POST /session/start`
+            - `ACCOUNT_SUSPENDED` (403): An operator has suspended the account with `PATCH /session/plan`
             - `ON_HOLD` (503): The database was restored with `--hold`, so no account connects and no webhook is called
             - `SESSION_BUSY` (503): The account has too many concurrent requests, or another command is in progress
             - `OWNER_UNAVAILABLE` (503): No node owns the account yet, or its owner didn't respond

@@ -162,7 +162,7 @@ func (h *Handler) applyPlanPatch(plan *account.Plan, patch map[string]json.RawMe
 		switch name {
 		case "suspended":
 			plan.Suspended = false
-			if json.Unmarshal(value, &plan.Suspended) != nil {
+			if !jsonbody.Unmarshal(value, &plan.Suspended) {
 				err = fmt.Errorf("%s must be true or false", name)
 			}
 		case "retention_seconds":
@@ -194,9 +194,9 @@ func (h *Handler) parsePlanRetention(name string, value json.RawMessage) (int64,
 
 // parsePlanLimit parses a number from lowest to highest. It returns 0 for null.
 func parsePlanLimit(name string, value json.RawMessage, lowest, highest int64) (int64, error) {
-	var n *int64
-	if json.Unmarshal(value, &n) != nil || n != nil && (*n < lowest || *n > highest) {
+	var n int64
+	if !jsonbody.IsNull(value) && (!jsonbody.Unmarshal(value, &n) || n < lowest || n > highest) {
 		return 0, fmt.Errorf("%s must be a whole number from %d to %d, or null for the node's default", name, lowest, highest)
 	}
-	return ptr.Val(n), nil
+	return n, nil
 }

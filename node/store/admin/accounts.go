@@ -81,12 +81,11 @@ func (a *Accounts) queryEntries(ctx context.Context, query string, args ...any) 
 		var since int64
 		var plan settings.PlanRow
 		fields := []any{&e.Cliente, &jid, &e.Restriction.Code, &e.Restriction.Reason, &since, &e.Desired, &e.Incarnation, &snapshot, &e.Label}
-		err = row.Scan(append(fields, plan.Fields()...)...)
-
-		e.Plan = plan.Plan()
-		if err != nil {
+		if err := row.Scan(append(fields, plan.Fields()...)...); err != nil {
 			return e, err
 		}
+
+		e.Plan = plan.Plan()
 		e.Phone, e.Restriction.Since = contacts.PhoneOf(jid), database.FromMicros(since)
 		return e, json.Unmarshal([]byte(snapshot), &e.Last)
 	}).NewRowIter(rows, err).AsList()

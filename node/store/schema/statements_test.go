@@ -197,6 +197,8 @@ var exemptWrites = map[string]int{
 	"admin.Keys.DeleteKey":            1,
 	"admin.Keys.MarkKeysUsed":         1,
 	"admin.Keys.PutKey":               1,
+	"admin.Plans.ChangePlan":          2,
+	"admin.Plans.lock":                1,
 	"admin.WebVersions.PutWebVersion": 1,
 	"purge.Pruner.PutRetention":       1,
 	"eventlog.Store.DeleteUpload":     1,
