@@ -85,6 +85,10 @@ func accountInEveryTable(t *testing.T, s *store.Store, c ownership.Cliente) (*wa
 	}
 	hold.End(ownership.ErrReleased)
 	a.Guard.Quiesce()
+	if _, err := s.DB.Exec(storetest.Context(t), "INSERT INTO plans VALUES ($1, 0, 0, 0, 1000, 0)", int64(c)); err != nil {
+		t.Fatal(err)
+	}
+
 	counts := countOwnRows(t, s, c, device)
 	for _, table := range schema.Tables {
 		// A row in forgotten_devices would mark the device for deletion. Erase adds that row itself.
