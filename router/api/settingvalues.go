@@ -46,11 +46,7 @@ func showSetting(setting account.Setting, set *account.Settings) any {
 func decodeSetting(field any, name string, value json.RawMessage) (err error) {
 	switch v := field.(type) {
 	case *account.ProxySetting:
-		before := *v
-		err = setField(v, name, value)
-		if *v != "" && string(*v) == account.RedactProxy(string(before)) {
-			*v = before
-		}
+		*v, err = parseProxySetting(name, value, *v)
 	case *account.InvertedSetting:
 		err = setField(v, name, value)
 		*v = !*v && string(value) != "null"
@@ -73,6 +69,25 @@ func setField(field any, name string, value json.RawMessage) error {
 		return fmt.Errorf("%w: %s must be %s", account.ErrInvalidSetting, name, jsonbody.Expected(field))
 	}
 	return nil
+}
+
+// parseProxySetting keeps the stored proxy if value is its masked form, and rejects any other URL with a masked password.
+func parseProxySetting(name string, value json.RawMessage, stored account.ProxySetting) (account.ProxySetting, error) {
+	var proxy string
+	if err := setField(&proxy, name, value); err != nil || proxy == "" {
+		return "", err
+	}
+	if proxy == account.RedactProxy(string(stored)) {
+		return stored, nil
+	}
+
+	if u, err := account.ParseProxy(proxy); err == nil {
+		if _, hasPassword := u.User.Password(); hasPassword && u.String() == u.Redacted() {
+			return "", fmt.Errorf("%w: %s has the masked password xxxxx, but isn't the stored proxy; send the real password",
+				account.ErrInvalidSetting, name)
+		}
+	}
+	return account.ProxySetting(proxy), nil
 }
 
 func parsePhoneSetting(name string, value json.RawMessage) (account.PhoneSetting, error) {
