@@ -308,11 +308,13 @@ func (s *Session) restoreState(device *wastore.Device, err error) {
 		return
 	}
 	state := s.stores.Device.LastStatus()
-	if state == "" && err == nil && device.ID != nil {
+	last := s.stores.Device.LastSnapshot()
+	isNewImport := !s.stores.Device.SharedUntil().IsZero() && last.Activity.Since.IsZero() // the device has never logged in here
+	if state == "" && err == nil && device.ID != nil && !isNewImport {
 		state = account.Ready // the event has been pruned from the log
 	}
+
 	if s.state.startPublishing(state) {
-		last := s.stores.Device.LastSnapshot()
 		if last.UnlinkedAt.IsZero() && last.Unlinked.Code != "" { // an earlier release stored the snapshot
 			last.UnlinkedAt = cmp.Or(last.DisconnectedAt, last.Since)
 		}

@@ -92,7 +92,7 @@ type DeviceStore interface {
 	// NeverLoggedIn reports whether the device that Device returned is linked but isn't known to have logged in.
 	NeverLoggedIn() bool
 	// SharedUntil returns the time until which the gateway that the account was imported from may still use its
-	// credentials, as of the last call to Device. It is zero if there is no such gateway.
+	// credentials, as of the last call to Device. It is zero only if the device wasn't imported.
 	SharedUntil() time.Time
 	// LastSnapshot returns the previous session's last snapshot if no device is linked, as of the last call to Device. It
 	// contains no secrets.

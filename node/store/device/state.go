@@ -145,7 +145,7 @@ func (q quarantine) err() error {
 }
 
 // SharedUntil returns the time until which another gateway may also have the account's keys, as of the last call of
-// Device. The zero time means that no other gateway has them.
+// Device. The zero time means that the device wasn't imported.
 func (c *Container) SharedUntil() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
