@@ -80,7 +80,7 @@ func TestNoCommandUpgradesUnnoticed(t *testing.T) {
 	rows := f.allRows()
 
 	current := currentProgram(t)
-	f.wantRefusal(current, "--to", "export", "51", "--to", "sqlite:"+filepath.Join(t.TempDir(), "missing.db"))
+	f.wantRefusal(current, "--to", "export", "51", "--to", "sqlite:"+filepath.Join(t.TempDir(), "missing", "whatsapp.db"))
 	f.wantRefusal(current, "dry run", "import", "--from", "baileys:"+f.copyOfBaileysAccount(), "--as", "5491100000001=52")
 	if f.allRows() != rows {
 		t.Fatal("a refused command has changed the database")

@@ -7,8 +7,11 @@ import (
 	"go.mau.fi/util/random"
 
 	"session-manager/node/importexport"
+	"session-manager/node/importexport/whatsmeowdb"
 	"session-manager/node/ownership"
 )
+
+const notExported = "Its undelivered events, outbox, messages, settings, webhooks, opt-outs, bot pauses and disappearing timers stay here."
 
 type exportCmd struct {
 	Clientes       []string `arg:"" name:"account"`
@@ -20,7 +23,7 @@ type exportCmd struct {
 // Help returns the detailed help text.
 func (c *exportCmd) Help() string { return exportHelp }
 
-// Run moves accounts to another gateway.
+// Run moves accounts to another gateway, or to a file for another cluster.
 func (c *exportCmd) Run(ctx context.Context, s streams) error {
 	clientes := make([]ownership.Cliente, len(c.Clientes))
 	for i, text := range c.Clientes {
@@ -37,6 +40,11 @@ func (c *exportCmd) Run(ctx context.Context, s streams) error {
 	}
 	defer to.Close()
 
+	next := "You can start the other gateway, or import the account into another cluster."
+	if whatsmeowdb.IsNewFile(displayName) { // the name may be a typo for a gateway's file
+		next = "This is a new file, with the only copy of the account's keys. Pass it to 'import --from'."
+	}
+
 	st, err := c.openInitialized(ctx)
 	if err != nil {
 		return err
@@ -49,7 +57,11 @@ func (c *exportCmd) Run(ctx context.Context, s streams) error {
 		if err != nil {
 			return err
 		}
-		_, err = fmt.Fprintf(s.out, "Exported account %s (%s) to %s. You can start the other gateway.\n", cliente, m.JID, displayName)
+		if whatsmeowdb.IsNewFile(displayName) {
+			return fmt.Errorf("account %s was already exported to %s, which has been moved or deleted since", cliente, displayName)
+		}
+
+		_, err = fmt.Fprintf(s.out, "Exported account %s (%s) to %s. %s\n%s\n", cliente, m.JID, displayName, next, notExported)
 		return err
 	})
 }

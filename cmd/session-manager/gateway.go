@@ -89,16 +89,15 @@ func sqlitePath(location string) (path string, ok bool) {
 	return path, true
 }
 
-// openDestination opens another gateway's database for writing. A SQLite file must already exist, so that a mistyped
-// name doesn't create a new database.
+// openDestination opens another gateway's database, or a new SQLite file, for writing.
 func openDestination(ctx context.Context, to, passwordFile string) (importexport.Destination, string, error) {
 	fullURL, displayName, err := resolveDatabase("--to", to, passwordFile)
 	if err != nil {
 		return nil, "", err
 	}
 	if strings.HasPrefix(fullURL, "sqlite:") {
-		if _, err := os.Stat(displayName); err != nil {
-			return nil, "", usageError{fmt.Errorf("--to: %w. Start the other gateway once to create its database, then stop it", err)}
+		if _, err := os.Stat(filepath.Dir(displayName)); err != nil {
+			return nil, "", usageError{fmt.Errorf("--to: %w. The file's directory must exist", err)}
 		}
 	}
 	d, err := whatsmeowdb.OpenDestination(ctx, fullURL)

@@ -55,7 +55,7 @@ Examples:
 	"resume":        {"End the hold that accept-backup --hold has stored.", "Never run it in a drill: the copy would connect to WhatsApp."},
 	"migrate":       {"Move a stopped node's data from SQLite to Postgres.", migrateHelp},
 	"import":        {"Import accounts from another gateway without linking them again.", importHelp},
-	"export":        {"Export accounts to another gateway without linking them again.", exportHelp},
+	"export":        {"Export accounts to another gateway or cluster without linking them again.", exportHelp},
 	"health":        {"Exit with code 0 if a node is ready. Use it for container health checks.", ""},
 	"cluster": {"Run a temporary cluster on this machine, for development.",
 		"Requires the programs that 'make build' puts in bin/. For a single node, use 'serve --emulator'."},
@@ -126,7 +126,10 @@ Accounts in browser profiles (whatsapp-web.js, WPPConnect) can't be imported. Li
 
 const exportHelp = `Stop the accounts ('accounts stop') and the other gateway first. That gateway must be based on
 whatsmeow, such as GOWA, wuzapi, Evolution Go or WAHA with GOWS. 'import --help' lists where each
-stores its accounts. If the command is interrupted, run it again.`
+stores its accounts. If the command is interrupted, run it again.
+
+To move accounts to another cluster, export them to a new SQLite file, and import that file there.
+It has the only copy of their keys, unencrypted.`
 
 // valueDocs holds the help of flags and arguments, except for the flags that only serve has. A key that starts with a command applies to
 // that command only.
@@ -203,7 +206,7 @@ var valueDocs = map[string]valueDoc{
 	"import --yes":                {"", "Perform the import. Without it, the command is a dry run.", ""},
 	"import --keep-source":        {"", "Don't delete from a read-only source. Starting that gateway again breaks the accounts.", ""},
 	"export ACCOUNT":              {"", "IDs of the accounts, which must be stopped.", ""},
-	"export --to":                 {"URL", "The other gateway's database: sqlite:FILE or postgres://USER@HOST/DATABASE.", ""},
+	"export --to":                 {"URL", "A gateway's database or a new file: sqlite:FILE or postgres://USER@HOST/DATABASE.", ""},
 	"export --to-password-file":   {"FILE", "File that contains the password for --to.", "the URL's password or a libpq passfile"},
 
 	"cluster --nodes":         {"N", "Number of nodes.", ""},

@@ -104,7 +104,7 @@ func TestImportAndExport(t *testing.T) {
 		{"export 51 --to FILE --data DATA", 1, []string{"account 51 is running; stop it first (POST /session/stop)"}},
 		{"export x --to FILE --data DATA", 2, []string{"must be a positive integer"}},
 		{"export 99 --to FILE --data DATA", 1, []string{"account 99 is not linked"}},
-		{"export 51 --to sqlite:/nowhere/wa.db --data DATA", 2, []string{"Start the other gateway once"}},
+		{"export 51 --to sqlite:/nowhere/wa.db --data DATA", 2, []string{"directory must exist"}},
 	} {
 		args := strings.NewReplacer("FILE", from, "DATA", data, "MANY", "@"+listFile, "ANA", ana, "BETO", beto, "DORA", dora).Replace(step.args)
 		code, text := runCombined(strings.Fields(args)...)

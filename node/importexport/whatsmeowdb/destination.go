@@ -26,12 +26,17 @@ type destination struct {
 }
 
 // OpenDestination returns the gateway database at url, sqlite:FILE or postgres://…, as an export destination. It fails
-// if the gateway is running. The schema is left unchanged: the gateway created it, and upgrades it at startup.
+// if the gateway is running. An existing schema is left unchanged, because the gateway upgrades it at startup.
 func OpenDestination(ctx context.Context, url string) (importexport.Destination, error) {
 	d := &destination{}
 	switch scheme, path, _ := strings.Cut(url, ":"); scheme {
 	case "sqlite":
-		f, err := findFile(strings.TrimPrefix(path, "//"))
+		path = strings.TrimPrefix(path, "//")
+		if IsNewFile(path) {
+			return &newFile{destination{location: file(path), name: path}}, nil
+		}
+
+		f, err := findFile(path)
 		if err != nil {
 			return nil, err
 		}

@@ -46,7 +46,7 @@ func TestErrorsNameCauseAndNextStep(t *testing.T) {
 		{"sqlite:" + dir + "/text", foreign, foreign},
 		{"sqlite:" + dir + "/encrypted", foreign, foreign},
 		{"sqlite:" + dir + "/chatstorage", foreign, foreign + ". If this is the right database, start the gateway once"},
-		{"sqlite:" + dir + "/empty", foreign, foreign},
+		{"sqlite:" + dir + "/empty", foreign, ""},
 		{"sqlite:" + dir + "/nothing/there", "does not exist", "does not exist"},
 		{"sqlite:" + dir, "is a directory; specify the database file in it", "is a directory; specify the database file in it"},
 		{"sqlite:" + dir + "/newer", "newer has schema version 99 (compatible with 98 and later), but this release supports only",

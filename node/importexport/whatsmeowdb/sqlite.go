@@ -87,8 +87,8 @@ func (f file) lacksWAL() bool {
 }
 
 func (f file) openLive(context.Context) (*dbutil.Database, error) {
-	// Overwrite deleted data, so that the file doesn't retain the keys.
-	return openSQLite(string(f), "secure_delete(ON)", "synchronous(FULL)")
+	// Overwrite deleted data, so that the file doesn't retain the keys. With less than EXTRA, a power failure can undo a commit.
+	return openSQLite(string(f), "secure_delete(ON)", "synchronous(EXTRA)")
 }
 
 // openSQLite opens an existing file.
