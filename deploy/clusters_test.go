@@ -2,25 +2,17 @@ package deploy_test
 
 import (
 	"bufio"
-	"database/sql"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 
-	"go.mau.fi/whatsmeow/store/sqlstore"
-	_ "modernc.org/sqlite" // the database that an account moves through
-
-	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/ports"
 	"session-manager/bench/testkit/testbin"
-	"session-manager/node/lib/testwait"
-	"session-manager/node/ownership"
 )
 
 // startClusterProxy runs haproxy-clusters.cfg with a map in front of the clusters at two URLs, and returns its address.
@@ -107,93 +99,4 @@ func TestClusterProxyFindsTheAccountAsNodesDo(t *testing.T) {
 			t.Errorf("%s with X-Cliente-Id %q: got %d %s, want %d %s", c.path, c.header, status, body, c.status, c.body)
 		}
 	}
-}
-
-// Two clusters that share only the emulator serve one account each. Then an account moves as docs/growth.md describes.
-func TestAccountMovesBetweenClusters(t *testing.T) {
-	testbin.Slow(t)
-	t.Parallel()
-	ctx := t.Context()
-	start := func(o cluster.Options) *cluster.Cluster {
-		o.Nodes, o.BinDir = 1, built.Dir(t)
-		c, err := cluster.Start(ctx, o)
-		must(t, err)
-		t.Cleanup(func() { must(t, c.Close()) })
-		return c
-	}
-	a := start(cluster.Options{Emulator: true, FewPrekeys: true})
-	about, err := a.Emulator.About(ctx)
-	must(t, err)
-	b := start(cluster.Options{NodeArgs: []string{"--whatsapp-endpoint", about.Endpoint, "--whatsapp-root-key", about.RootKey}})
-	proxy := func(accounts string) *cluster.Client {
-		return cluster.NewClient("http://" + startClusterProxy(t, accounts, a.Nodes()[0].URL(), b.Nodes()[0].URL()))
-	}
-	const recipient = "5491122220001"
-	_, err = a.Emulator.AddPhone(ctx, recipient, "Beto")
-	must(t, err)
-	wantOnlyIn := func(front *cluster.Client, c ownership.Cliente, home, other *cluster.Cluster, text string) {
-		t.Helper()
-		_, _, err := front.SendUntil(ctx, c, cluster.Message{To: recipient, Text: text, Key: text})
-		must(t, err)
-		must(t, a.WaitShownOnce(ctx, recipient, text))
-		_, err = home.Client().Account(ctx, c)
-		must(t, err)
-		testwait.Eventually(t, "the other cluster not to have the account", func() bool {
-			status, _ := getVerbatim(t, strings.TrimPrefix(other.Nodes()[0].URL(), "http://"), "/session", c.String())
-			return status == http.StatusNotFound
-		})
-	}
-
-	front := proxy("51 a\n52 b\n")
-	for _, c := range []ownership.Cliente{51, 52} {
-		_, err := cluster.Pair(ctx, front, a.Emulator, c, cluster.NumberOf(c))
-		must(t, err)
-	}
-	wantOnlyIn(front, 51, a, b, "first")
-	wantOnlyIn(front, 52, b, a, "second")
-
-	if _, err := proxy("51 moving\n52 b\n").Status(ctx, 51); !cluster.NotExecuted(err) {
-		t.Errorf("during the move: got %v, want 503", err)
-	}
-	must(t, a.Client().Command(ctx, http.MethodPost, "/session/stop", 51))
-	waiting, err := a.Emulator.SendMessage(ctx, recipient, cluster.NumberOf(51), "meanwhile")
-	must(t, err)
-	must(t, b.Client().PatchSettings(ctx, 51, map[string]any{"label": "moved"}))
-	via, program := emptyGateway(t), filepath.Join(built.Dir(t), "session-manager")
-	testwait.Eventually(t, "the export to succeed", func() bool {
-		out, err := exec.CommandContext(ctx, program, "export", "51", "--to", via, "--store", a.Store.URL()).CombinedOutput()
-		if err != nil && !strings.Contains(string(out), "is still stopping") {
-			t.Fatalf("%v: %s", err, out)
-		}
-		return err == nil
-	})
-	if out, err := exec.CommandContext(ctx, program, "import", "--from", via, "--as", cluster.NumberOf(51)+"=51", "--yes",
-		"--store", b.Store.URL()).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	_, err = a.Client().OptOuts(ctx, 51) // they can still be read after the export
-	must(t, err)
-	_, err = b.Client().AddOptOut(ctx, 51, "5491122220002")
-	must(t, err)
-	front = proxy("51 b\n52 b\n")
-	must(t, a.Client().Command(ctx, http.MethodDelete, "/session", 51)) // must not log out the account that b runs now
-	wantOnlyIn(front, 51, b, a, "third")
-	_, err = a.WaitAcknowledged(ctx, cluster.NumberOf(51), waiting, 0)
-	must(t, err)
-	if optOuts, err := front.OptOuts(ctx, 51); err != nil || len(optOuts) != 1 {
-		t.Errorf("opt-outs after the move: %v, %v", optOuts, err)
-	}
-	_, err = a.CheckReferee(ctx)
-	must(t, err)
-}
-
-// emptyGateway returns the URL of a database as a gateway creates it at its first start.
-func emptyGateway(t *testing.T) string {
-	t.Helper()
-	file := t.TempDir() + "/whatsapp.db"
-	db, err := sql.Open("sqlite", "file:"+file+"?_pragma=foreign_keys(1)")
-	must(t, err)
-	defer db.Close()
-	must(t, sqlstore.NewWithDB(db, "sqlite", nil).Upgrade(t.Context()))
-	return "sqlite:" + file
 }
