@@ -19,8 +19,8 @@ var comment = regexp.MustCompile(`--.*`)
 // allowedScans maps statements to an index that they may scan, because they stop after a limited number of rows.
 var allowedScans = map[string]string{
 	"tail.sql":        "events_created",
-	"trim":            "events_created",
-	"trim_events.sql": "events_created",
+	"longest log":     "events_created",
+	"longest_log.sql": "events_created",
 }
 
 // wholeLog finds a step that reads all rows of an account's events. A covering index would mean that only numbers are read.

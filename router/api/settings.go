@@ -52,9 +52,13 @@ func (h *Handler) changedSettings(set account.Settings) call.Response {
 	if warning := cmp.Or(set.Rules.OptOutKeywords.Warning(), set.Rules.OptInKeywords.Warning()); warning != "" {
 		warnings = append(warnings, warning)
 	}
-	if set.History == account.HistoryFull && h.Retention() > 0 {
-		warnings = append(warnings, fmt.Sprintf("imported messages are deleted %.0fh after the import, and the phone sends them only once. "+
-			"To keep them, start the nodes with --events-retention 0", h.Retention().Hours()))
+	if retention := set.Plan.Retention(h.Retention()); set.History == account.HistoryFull && retention > 0 {
+		advice := "To keep them, start the nodes with --events-retention 0"
+		if set.Plan.RetentionSeconds > 0 {
+			advice = "The account's plan limits the retention"
+		}
+		warnings = append(warnings, fmt.Sprintf("imported messages are deleted %.0fh after the import, and the phone sends them only once. %s",
+			retention.Hours(), advice))
 	}
 	return settingsWithWarning(set, strings.Join(warnings, "; "))
 }

@@ -3,6 +3,7 @@ package reconcile
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"time"
 
 	"session-manager/node/cluster/claims"
@@ -56,6 +57,7 @@ type Retention struct {
 	Suspended func() bool                    // reports whether nothing may be deleted; may be nil
 	Store     interface {
 		PruneTexts(ctx context.Context, after *string, age time.Duration, limit int) (n int64, more bool, err error)
+		PrunePlans(ctx context.Context, job string, after *ownership.Cliente, limit int) (n int64, more bool, err error)
 		PruneSends(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneEvents(ctx context.Context, age time.Duration, limit int) (int64, error)
 		TrimEvents(ctx context.Context, maxEvents int64, limit int) (int64, error)
@@ -87,18 +89,34 @@ func (r *Retention) jobs() []*job {
 		batchedJob("devices", 0, r.Store.PruneDevices),
 		// Dead letters of deleted events can't be redelivered, nor those of deleted webhooks.
 		batchedJob("dead_letters", r.Events, r.Store.PruneDeadLetters),
+		batchedJob("needs_person", r.Events, r.Store.ExpireWaits),
 		r.textsJob(),
 		r.sweepJob(),
 	}
 	if r.Events > 0 {
 		jobs = append(jobs, batchedJob("events", 0, trimEvents), batchedJob("files", max(r.Events, minFileRetention), r.Store.PruneFiles))
 		jobs = append(jobs, batchedJob("events", r.Events, r.Store.PruneEvents), batchedJob("outbox_items", r.Events, r.Store.PruneOutbox))
-		jobs = append(jobs, batchedJob("needs_person", r.Events, r.Store.ExpireWaits))
 	}
 	if r.Keep > 0 {
 		jobs = append(jobs, r.sendsJob())
 	}
-	return append(jobs, r.declaredJobs()...)
+	return slices.Concat(jobs, r.declaredJobs(), r.planJobs())
+}
+
+// planJobs returns the jobs that apply the retention of plans.
+func (r *Retention) planJobs() (jobs []*job) {
+	for _, name := range purge.PlanJobs {
+		interval := textInterval
+		if name == "events" { // only this pass can skip the accounts that have nothing to delete
+			interval = cleanInterval
+		}
+
+		var after ownership.Cliente
+		jobs = append(jobs, &job{table: name, interval: interval, step: func(ctx context.Context) (int64, bool, error) {
+			return r.Store.PrunePlans(ctx, name, &after, cleanBatch)
+		}})
+	}
+	return jobs
 }
 
 // declaredJobs returns a job for each table that expires by a column.

@@ -141,6 +141,10 @@ func (f *fakeStore) DeleteUnpaired(_ context.Context, c ownership.Cliente, t own
 	return nil
 }
 
+func (f *fakeStore) PrunePlans(context.Context, string, *ownership.Cliente, int) (int64, bool, error) {
+	return 0, false, nil
+}
+
 func (f *fakeStore) ExpireWaits(context.Context, time.Duration, int) (int64, error) { return 0, nil }
 
 func (f *fakeStore) PruneCrashes(context.Context, time.Duration) (int64, error) { return 0, nil }

@@ -36,9 +36,6 @@ func KeyOf(account int64, parts ...[]byte) Key {
 	return Key{account, [sha256.Size]byte(h.Sum(nil))}
 }
 
-// ttl is how long a file is cached.
-const ttl = 24 * time.Hour
-
 // fetchTimeout bounds a fetch. A fetch continues after its callers have given up, since they are likely to retry.
 const fetchTimeout = 5 * time.Minute
 
@@ -78,7 +75,7 @@ type fetchKey struct {
 type entry struct {
 	key    Key
 	size   int64
-	expiry *time.Timer // evicts the entry after ttl
+	expiry *time.Timer // evicts the entry when its time is up
 }
 
 // New returns a cache of maxBytes in dir, and deletes the directory's previous content. If maxBytes is 0 or dir is
@@ -102,9 +99,9 @@ func (c *Cache) Close() {
 	c.wg.Wait()
 }
 
-// Get returns a file from the cache, or fetches it with get. Concurrent calls with the same key and origin share one
-// fetch. Errors come from get or ctx. The caller must close the file.
-func (c *Cache) Get(ctx context.Context, key Key, origin string, get Fetch) (Source, error) {
+// Get returns a file from the cache, or fetches it with get and caches it for ttl. Concurrent calls with the same key and origin share
+// one fetch. Errors come from get or ctx. The caller must close the file.
+func (c *Cache) Get(ctx context.Context, key Key, origin string, ttl time.Duration, get Fetch) (Source, error) {
 	c.mu.Lock()
 	if cached := c.openLocked(key); cached != nil {
 		c.mu.Unlock()
@@ -113,7 +110,7 @@ func (c *Cache) Get(ctx context.Context, key Key, origin string, get Fetch) (Sou
 	from := fetchKey{key, origin}
 	f := c.fetches[from]
 	if f == nil {
-		f = &fetch{done: make(chan struct{}), readers: 1} // the fetch itself reads the file to cache it
+		f = &fetch{ttl: ttl, done: make(chan struct{}), readers: 1} // the fetch itself reads the file to cache it
 		c.fetches[from] = f
 		c.wg.Go(func() { c.run(from, f, get) })
 	}
@@ -134,6 +131,7 @@ func (c *Cache) Get(ctx context.Context, key Key, origin string, get Fetch) (Sou
 
 // fetch is a download in flight, or its result while that is being read.
 type fetch struct {
+	ttl  time.Duration
 	done chan struct{} // closed when file and err are set
 	file Source
 	err  error
@@ -198,7 +196,7 @@ func (c *Cache) store(key Key, f *fetch) {
 		c.used -= size
 		return
 	}
-	c.entries[key] = c.lru.PushFront(&entry{key, size, time.AfterFunc(ttl, func() { c.Drop(key) })})
+	c.entries[key] = c.lru.PushFront(&entry{key, size, time.AfterFunc(f.ttl, func() { c.Drop(key) })})
 }
 
 // Drop removes a file from the cache, if present.

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"go.uber.org/goleak"
 
@@ -41,7 +42,7 @@ func open(t *testing.T, dir string, maxBytes int64) *Cache {
 func read(t *testing.T, c *Cache, name string, size int) (isFetched bool) {
 	t.Helper()
 	content := bytes.Repeat([]byte(name), size)
-	f, err := c.Get(t.Context(), KeyOf(1, []byte(name)), "", func(context.Context) (Source, error) {
+	f, err := c.Get(t.Context(), KeyOf(1, []byte(name)), "", 24*time.Hour, func(context.Context) (Source, error) {
 		isFetched = true
 		return fakeFile{bytes.NewReader(content), new(atomic.Int32)}, nil
 	})
@@ -104,7 +105,7 @@ func TestConcurrentCallersShareOneFetch(t *testing.T) {
 		cancelCtx, cancel := context.WithCancel(t.Context())
 		var wg sync.WaitGroup
 		wg.Go(func() {
-			if _, err := c.Get(cancelCtx, Key{}, "", get); !errors.Is(err, context.Canceled) {
+			if _, err := c.Get(cancelCtx, Key{}, "", 24*time.Hour, get); !errors.Is(err, context.Canceled) {
 				t.Error(err)
 			}
 		})
@@ -115,7 +116,7 @@ func TestConcurrentCallersShareOneFetch(t *testing.T) {
 		var joined sync.WaitGroup
 		for i := range readers {
 			joined.Go(func() {
-				f, err := c.Get(t.Context(), Key{}, "", get)
+				f, err := c.Get(t.Context(), Key{}, "", 24*time.Hour, get)
 				if err != nil {
 					t.Error(err)
 				}
@@ -151,11 +152,11 @@ func TestErrorsAreNotCached(t *testing.T) {
 	c := open(t, filepath.Join(t.TempDir(), "cache"), 100)
 	for i := range 1000 {
 		gone := fmt.Errorf("gone %d", i)
-		if _, err := c.Get(t.Context(), KeyOf(1, []byte("a")), "", func(context.Context) (Source, error) { return nil, gone }); err != gone {
+		if _, err := c.Get(t.Context(), KeyOf(1, []byte("a")), "", 24*time.Hour, func(context.Context) (Source, error) { return nil, gone }); err != gone {
 			t.Fatalf("try %d: %v", i, err)
 		}
 	}
-	if _, err := c.Get(t.Context(), KeyOf(1, []byte("a")), "", func(context.Context) (Source, error) { panic("on purpose") }); err == nil {
+	if _, err := c.Get(t.Context(), KeyOf(1, []byte("a")), "", 24*time.Hour, func(context.Context) (Source, error) { panic("on purpose") }); err == nil {
 		t.Error("Get returned no error after a panic")
 	}
 	if !read(t, c, "a", 4) {
@@ -178,7 +179,7 @@ func TestOriginsAreFetchedIndependently(t *testing.T) {
 	var wg sync.WaitGroup
 	for at, want := range map[string]error{"a": gone, "b": nil, "c": nil} {
 		wg.Go(func() {
-			f, err := c.Get(t.Context(), Key{}, at, get(want))
+			f, err := c.Get(t.Context(), Key{}, at, 24*time.Hour, get(want))
 			if !errors.Is(err, want) {
 				t.Errorf("from %s: %v", at, err)
 			}
@@ -226,7 +227,7 @@ func TestDropAccountsRemovesTheirFilesAndDownloads(t *testing.T) {
 	c := open(t, dir, 100)
 	get := func(account int64, name string, during func()) {
 		t.Helper()
-		f, err := c.Get(t.Context(), KeyOf(account, []byte(name)), "", func(context.Context) (Source, error) {
+		f, err := c.Get(t.Context(), KeyOf(account, []byte(name)), "", 24*time.Hour, func(context.Context) (Source, error) {
 			during()
 			return fakeFile{bytes.NewReader([]byte(name)), new(atomic.Int32)}, nil
 		})

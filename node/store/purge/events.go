@@ -2,6 +2,8 @@ package purge
 
 import (
 	"context"
+	"database/sql"
+	"errors"
 	"time"
 
 	"go.mau.fi/util/dbutil"
@@ -41,7 +43,19 @@ func (p *Pruner) PruneEvents(ctx context.Context, age time.Duration, limit int) 
 // TrimEvents deletes at most limit events from the longest of the logs that have grown most recently, if that log spans more than
 // maxLength sequence numbers.
 func (p *Pruner) TrimEvents(ctx context.Context, maxLength int64, limit int) (int64, error) {
-	deleted, err := p.expireEvents(ctx, trimEventsSQL, maxLength, limit, eventlog.RestoreGap)
+	var cliente, last int64
+	err := p.db.QueryRow(ctx, longestLogSQL, maxLength, eventlog.RestoreGap).Scan(&cliente, &last)
+	if errors.Is(err, sql.ErrNoRows) {
+		return 0, nil
+	} else if err != nil {
+		return 0, p.db.WrapError(err)
+	}
+	return p.trimLog(ctx, cliente, last, int64(limit))
+}
+
+// trimLog deletes at most limit of an account's oldest events, up to the sequence number last.
+func (p *Pruner) trimLog(ctx context.Context, cliente, last, limit int64) (int64, error) {
+	deleted, err := p.expireEvents(ctx, trimEventsSQL, cliente, limit, last)
 	return int64(len(deleted)), err
 }
 

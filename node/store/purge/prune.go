@@ -23,6 +23,8 @@ var (
 	pruneSendsSQL string
 	//go:embed statements/prune_events.sql
 	pruneEventsSQL string
+	//go:embed statements/longest_log.sql
+	longestLogSQL string
 	//go:embed statements/trim_events.sql
 	trimEventsSQL string
 	//go:embed statements/prune_dead_letters.sql
@@ -61,10 +63,10 @@ func (p *Pruner) PruneTable(ctx context.Context, name string, age time.Duration,
 	return n, p.db.WrapError(err)
 }
 
-// ExpireWaits ends at most limit waits for a person that are older than age and whose chats have expired, and returns how many. Their rows
-// then expire like those of any bot pause.
+// ExpireWaits ends at most limit waits for a person whose chats have expired, and returns how many. They must be older than age, unless
+// that is 0, or than the retention of their account's plan. Their rows then expire like those of any bot pause.
 func (p *Pruner) ExpireWaits(ctx context.Context, age time.Duration, limit int) (int64, error) {
-	n, err := database.RowsAffected(p.db.Exec(ctx, expireWaitsSQL, database.Micros(time.Now().Add(-age)), limit))
+	n, err := database.RowsAffected(p.db.Exec(ctx, expireWaitsSQL, age.Microseconds(), limit, database.Micros(time.Now())))
 	return n, p.db.WrapError(err)
 }
 

@@ -12,6 +12,9 @@ import (
 
 // Cache holds the settings of one account for its owner.
 type Cache struct {
+	// OnPlan, if set before the first read, is called with the plan after each read. It must not block or use the Cache.
+	OnPlan func(account.Plan)
+
 	guard   *fence.Guard
 	reading chan struct{} // capacity 1; held while settings are read
 
@@ -76,6 +79,9 @@ func (c *Cache) fill(set account.Settings) account.Settings {
 	set.HasOptOuts = set.HasOptOuts || c.set.HasOptOuts
 	set.HasBotPauses = set.HasBotPauses || c.set.HasBotPauses
 	c.set, c.filled = set, true
+	if c.OnPlan != nil {
+		c.OnPlan(set.Plan)
+	}
 	return set
 }
 

@@ -1,4 +1,4 @@
-// Package usage measures how much each account stores in the database, and enforces --account-storage.
+// Package usage measures how much each account stores in the database, and enforces the limit of its plan or of --account-storage.
 //
 // No total is stored. A node measures an account by reading the sizes of its rows, and keeps the result in memory. So the figures can't
 // drift, whichever node has added or deleted rows. In between, the node counts what it writes for the account, and measures
@@ -8,5 +8,6 @@
 // the limit. Any node can find that out, which the outbox needs, but only the owner prunes: two nodes would each free the same excess.
 //
 // tracker.go decides when to measure, and meter.go connects an owner to it. measure.go reads the rows, keep.go decides which ones must
-// stay, and prune.go deletes the others. room.go keeps the outbox and imported history from evicting recent messages.
+// stay, and prune.go deletes the others. room.go keeps the outbox and imported history from evicting recent messages. limit.go
+// follows the changes of plans.
 package usage

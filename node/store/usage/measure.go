@@ -1,6 +1,7 @@
 package usage
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	_ "embed"
@@ -56,6 +57,7 @@ type measurement struct {
 	tracker *Tracker
 	cliente int64
 	device  string // JID; empty if the account isn't linked
+	limit   int64  // 0 means unlimited
 	needed  needed
 
 	used          int64
@@ -85,13 +87,15 @@ func (m *measurement) add(size int64, isKept bool) {
 }
 
 func (m *measurement) readSummary(ctx context.Context) error {
-	var uploads int64
+	var uploads, planLimit int64
 	err := m.tracker.inTurn(ctx, func(ctx context.Context) error {
-		return m.tracker.db.QueryRow(ctx, summarySQL, m.cliente).Scan(&m.device, &m.needed.delivered, &uploads)
+		return m.tracker.db.QueryRow(ctx, summarySQL, m.cliente).Scan(&m.device, &m.needed.delivered, &uploads, &planLimit)
 	})
 	if errors.Is(err, sql.ErrNoRows) {
 		return errNoAccount
 	}
+
+	m.limit = cmp.Or(planLimit, m.tracker.defaultLimit)
 	m.needed.init()
 	m.add(uploads, true)
 	return err
@@ -109,7 +113,7 @@ func (m *measurement) measureDeliveries(ctx context.Context) error {
 		rows := &table[int64]{statement: deliveriesSQL, owner: m.cliente, args: []any{webhooks[i]}, columns: []any{dbutil.JSON{Data: &events}}}
 		err = rows.each(ctx, m, func(_, size int64) {
 			m.add(size, true)
-			if m.tracker.limit > 0 {
+			if m.limit > 0 {
 				for _, sequence := range events {
 					m.needed.sequences[sequence] = true
 				}
@@ -123,7 +127,7 @@ func (m *measurement) measureDeliveries(ctx context.Context) error {
 func (m *measurement) measureItems(ctx context.Context) error {
 	var messageID string
 	var message []byte
-	items := &table[string]{statement: itemsSQL, owner: m.cliente, args: []any{m.tracker.limit > 0}, columns: []any{&messageID, &message}}
+	items := &table[string]{statement: itemsSQL, owner: m.cliente, args: []any{m.limit > 0}, columns: []any{&messageID, &message}}
 	return items.each(ctx, m, func(_ string, size int64) {
 		m.add(size, true)
 		m.items += size

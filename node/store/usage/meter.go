@@ -14,6 +14,7 @@ type Meter struct {
 	cliente     ownership.Cliente
 	saveCursors func()
 	guard       *fence.Guard
+	knowsPlan   bool // ApplyPlan was called; guarded by Tracker.mu
 }
 
 // Own returns the Meter of an account that this node has acquired. It must listen to the account's log. saveCursors schedules a write of
@@ -25,9 +26,6 @@ func (t *Tracker) Own(c ownership.Cliente, saveCursors func()) *Meter {
 // Attach sets the guard of the ownership. Call it before the guard's first write.
 func (m *Meter) Attach(guard *fence.Guard) {
 	t := m.tracker
-	if t.limit == 0 {
-		return
-	}
 	m.guard, guard.OnWrite = guard, m.countValues
 	t.mu.Lock()
 	defer t.mu.Unlock()

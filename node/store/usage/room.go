@@ -12,8 +12,8 @@ import (
 // OutboxRoom returns how many bytes the files of an account's outbox and one more item may take together, or account.ErrStorageFull. It
 // serves any node. The outbox gets half of the limit: it is never pruned, so it would otherwise evict all messages.
 func (t *Tracker) OutboxRoom(ctx context.Context, c ownership.Cliente) (int64, error) {
-	if t.limit == 0 {
-		return math.MaxInt64, nil
+	if err := t.refreshLimit(ctx, c); err != nil {
+		return 0, err
 	}
 	if err := t.check(ctx, c, true); err != nil {
 		return 0, err
@@ -21,27 +21,33 @@ func (t *Tracker) OutboxRoom(ctx context.Context, c ownership.Cliente) (int64, e
 
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.limit/2 - t.entryOf(c).items, nil
+	e := t.entryOf(c)
+	if e.usage.Limit == 0 {
+		return math.MaxInt64, nil
+	}
+	return e.usage.Limit/2 - e.items, nil
 }
 
 // HistoryRoom returns how many bytes of old messages the account may import. They are appended to the log, so pruning would delete recent
 // messages first. The room ends at the level to which an account is pruned, or each pruning would make room for more of them.
 func (m *Meter) HistoryRoom(ctx context.Context) (int64, error) {
 	t := m.tracker
-	if t.limit == 0 {
-		return math.MaxInt64, nil
-	}
-	if err := t.awaitMeasurement(ctx, m.cliente); err != nil {
-		return 0, err
+	if t.isLimited(m.cliente) {
+		if err := t.awaitMeasurement(ctx, m.cliente); err != nil {
+			return 0, err
+		}
 	}
 
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	e := t.entryOf(m.cliente)
+	if e.usage.Limit == 0 {
+		return math.MaxInt64, nil
+	}
 	if e.usage.MeasuredAt.IsZero() {
 		return 0, fmt.Errorf("%w: the account's storage couldn't be measured", account.ErrStoreUnavailable)
 	}
-	return max(t.limit-t.limit/steps-e.usage.Used-e.added, 0), nil
+	return max(e.usage.Limit-e.usage.Limit/steps-e.usage.Used-e.added, 0), nil
 }
 
 // awaitMeasurement is like read, but waits for a measurement however long it takes.

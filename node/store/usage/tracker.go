@@ -41,9 +41,9 @@ const (
 
 // Tracker knows the usage of the accounts that this node owns or is asked about. It is safe for concurrent use.
 type Tracker struct {
-	db    *database.Client
-	limit int64         // bytes per account; 0 means unlimited
-	slot  chan struct{} // capacity 1; held for each statement, so that accounts take turns and together use one connection
+	db           *database.Client
+	defaultLimit int64         // bytes per account whose plan has no limit; 0 means unlimited
+	slot         chan struct{} // capacity 1; held for each statement, so that accounts take turns and together use one connection
 
 	pruned, rejected prometheus.Counter
 	failureLog       lograte.Limiter
@@ -65,17 +65,18 @@ type entry struct {
 	current bool  // false until the first measurement, and again once this node has acquired the account
 	added   int64 // estimated bytes that this node has written since that measurement began
 	owner   *Meter
-	resets  int // the number of calls to Forget, each of which voids the measurement in progress
+	resets  int // the number of calls to Forget and changes of the limit, each of which voids the measurement in progress
 
 	running chan struct{} // closed when the update in progress ends; nil if there is none
 	started time.Time     // when that update began
 	retryAt time.Time
 }
 
-// NewTracker returns a Tracker that limits each account to limit bytes, or only measures if limit is 0. The caller must call Close.
+// NewTracker returns a Tracker that limits each account to limit bytes, unless its plan has another limit. 0 means unlimited. The caller
+// must call Close.
 func NewTracker(db *database.Client, limit int64, metrics prometheus.Registerer) *Tracker {
 	t := &Tracker{
-		db: db, limit: limit, slot: make(chan struct{}, 1), accounts: make(map[ownership.Cliente]*entry),
+		db: db, defaultLimit: limit, slot: make(chan struct{}, 1), accounts: make(map[ownership.Cliente]*entry),
 		pruned: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "session_manager_account_storage_pruned_bytes_total",
 			Help: "Bytes of events, sent messages and file references that were deleted early because of --account-storage.",
@@ -100,12 +101,13 @@ func (t *Tracker) Close() {
 
 // Usage returns an account's usage. If the last measurement is old, it starts another and waits briefly for it.
 func (t *Tracker) Usage(ctx context.Context, c ownership.Cliente) account.Storage {
+	_ = t.refreshLimit(ctx, c) // like a failed measurement, a failure leaves the previous result
 	return t.read(ctx, c, true)
 }
 
 // check returns account.ErrStorageFull if an account is full.
 func (t *Tracker) check(ctx context.Context, c ownership.Cliente, expires bool) error {
-	if t.limit == 0 || !t.read(ctx, c, expires).Full {
+	if !t.isLimited(c) || !t.read(ctx, c, expires).Full {
 		return nil
 	}
 	t.rejected.Inc()
@@ -122,7 +124,7 @@ func (t *Tracker) read(ctx context.Context, c ownership.Cliente, expires bool) a
 		t.start(c, e)
 	}
 	// An account that writes faster than it is measured waits too, which keeps it near the limit.
-	isFarOver := t.limit > 0 && !e.usage.Full && e.usage.Used+e.added >= t.limit+t.step(e)
+	isFarOver := e.usage.Limit > 0 && !e.usage.Full && e.usage.Used+e.added >= e.usage.Limit+e.step()
 	usage, running, deadline := e.usage, e.running, e.started.Add(maxWait)
 	t.mu.Unlock()
 	if running == nil || !isStale && !isFarOver {
@@ -141,22 +143,27 @@ func (t *Tracker) read(ctx context.Context, c ownership.Cliente, expires bool) a
 
 // Add records that this node has stored about n bytes for an account. It doesn't block.
 func (t *Tracker) Add(c ownership.Cliente, n int64) {
-	if t.limit == 0 {
-		return
-	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	e := t.entryOf(c)
-	if e.added += n; e.added >= t.step(e) {
+	if e.usage.Limit == 0 {
+		return
+	}
+	if e.added += n; e.added >= e.step() {
 		t.start(c, e)
 	}
 }
 
-// IsEmpty reports whether the Tracker knows no account.
+// IsEmpty reports whether the Tracker has no measurement, finished or in progress.
 func (t *Tracker) IsEmpty() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return len(t.accounts) == 0
+	for _, e := range t.accounts {
+		if e.running != nil || !e.usage.MeasuredAt.IsZero() {
+			return false
+		}
+	}
+	return true
 }
 
 // Forget discards the measurements of deleted accounts, so that the next account with the same ID doesn't inherit one.
@@ -165,7 +172,7 @@ func (t *Tracker) Forget(accounts []ownership.Cliente) {
 	defer t.mu.Unlock()
 	for _, c := range accounts {
 		if e := t.accounts[c]; e != nil { // the entry stays, because the next account may already have an owner
-			e.usage, e.current = account.Storage{Limit: t.limit}, false
+			e.usage, e.current = account.Storage{Limit: e.usage.Limit}, false
 			e.items = 0
 			e.resets++
 		}
@@ -173,11 +180,11 @@ func (t *Tracker) Forget(accounts []ownership.Cliente) {
 }
 
 // step returns after how many written bytes an account is measured again.
-func (t *Tracker) step(e *entry) int64 {
+func (e *entry) step() int64 {
 	if !e.current {
-		return min(firstStep, t.limit/steps)
+		return min(firstStep, e.usage.Limit/steps)
 	}
-	return max(t.limit/steps, e.rows*stepPerRow)
+	return max(e.usage.Limit/steps, e.rows*stepPerRow)
 }
 
 // reuse returns for how long the last measurement is valid.
@@ -201,7 +208,7 @@ func (t *Tracker) entryOf(c ownership.Cliente) *entry {
 			return e.owner == nil && e.running == nil && time.Since(e.usage.MeasuredAt) > maxReuse
 		})
 	}
-	e := &entry{usage: account.Storage{Limit: t.limit}}
+	e := &entry{usage: account.Storage{Limit: t.defaultLimit}}
 	t.accounts[c] = e
 	return e
 }
@@ -213,7 +220,11 @@ func (t *Tracker) start(c ownership.Cliente, e *entry) {
 	}
 	e.running, e.started = make(chan struct{}), time.Now()
 	owner, added, resets := e.owner, e.added, e.resets
+	mayPrune := owner != nil && e.usage.Limit > 0
 	t.updates.Go(func() {
+		if mayPrune {
+			owner.saveCursors()
+		}
 		err := t.update(c, e, owner, added, resets)
 		if err != nil && !errors.Is(err, errNoAccount) && t.ctx.Err() == nil && (owner == nil || owner.guard.Check() == nil) {
 			t.failureLog.Log(t.db.Logger, slog.LevelWarn, "measuring or pruning an account's storage failed", err, "cliente", c)
@@ -224,12 +235,12 @@ func (t *Tracker) start(c ownership.Cliente, e *entry) {
 		e.running = nil
 		switch {
 		case errors.Is(err, errNoAccount):
-			if e.usage = (account.Storage{Limit: t.limit}); e.owner == nil {
+			if e.usage = (account.Storage{Limit: e.usage.Limit}); e.owner == nil {
 				delete(t.accounts, c)
 			}
 		case err != nil:
 			e.retryAt = time.Now().Add(retryDelay)
-		case t.limit > 0 && e.added >= t.step(e):
+		case e.usage.Limit > 0 && (e.added >= e.step() || e.resets != resets):
 			t.start(c, e)
 		}
 	})
@@ -238,14 +249,11 @@ func (t *Tracker) start(c ownership.Cliente, e *entry) {
 // update measures an account, and prunes it if it exceeds the limit and owner isn't nil. added is the part of e.added that the measurement
 // includes, and resets is e.resets at its start.
 func (t *Tracker) update(c ownership.Cliente, e *entry, owner *Meter, added int64, resets int) error {
-	if owner != nil {
-		owner.saveCursors()
-	}
 	m := &measurement{tracker: t, cliente: int64(c)}
 	if err := m.measure(t.ctx); err != nil {
 		return err
 	}
-	usage := account.Storage{Used: m.used, Limit: t.limit, Full: t.limit > 0 && m.kept >= t.limit, MeasuredAt: time.Now()}
+	usage := account.Storage{Used: m.used, Limit: m.limit, Full: m.limit > 0 && m.kept >= m.limit, MeasuredAt: time.Now()}
 	t.mu.Lock()
 	if e.resets != resets {
 		t.mu.Unlock()
@@ -256,12 +264,12 @@ func (t *Tracker) update(c ownership.Cliente, e *entry, owner *Meter, added int6
 	e.items = m.items
 	t.mu.Unlock()
 	if usage.Full && !wasFull {
-		t.db.Logger.Warn("account is at its storage limit; rejecting its sends", "cliente", c, "bytes", m.kept, "limit", t.limit)
+		t.db.Logger.Warn("account is at its storage limit; rejecting its sends", "cliente", c, "bytes", m.kept, "limit", m.limit)
 	}
-	if owner == nil || m.used <= t.limit {
+	if owner == nil || m.limit == 0 || m.used <= m.limit {
 		return nil
 	}
-	freed, err := m.prune(t.ctx, owner.guard, m.used-t.limit+t.limit/steps)
+	freed, err := m.prune(t.ctx, owner.guard, m.used-m.limit+m.limit/steps)
 	t.pruned.Add(float64(freed))
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -33,6 +33,7 @@ func (a *app) startSession(hold *ownership.Hold) claims.Session {
 	meter := a.usage.Own(hold.Cliente(), queue.SaveCursors)
 	counter := overview.EventCounter{Counters: a.store.Counters, Cliente: hold.Cliente()}
 	stored := a.store.Account(hold, events.Listeners{feed, queue, items, meter, counter, a.search.Watch(hold.Cliente())})
+	stored.Settings.OnPlan = meter.ApplyPlan
 	feed.Attach(stored.Log)
 	if !restore.Suspended {
 		meter.Attach(stored.Guard) // it prunes the account

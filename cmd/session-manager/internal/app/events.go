@@ -40,8 +40,8 @@ func (a *app) eventSource() eventSource {
 // Feed returns the feed of an account that this node owns.
 func (s eventSource) Feed(c ownership.Cliente) (*events.Feed, bool) { return s.feeds.Of(c) }
 
-// RetainedSince returns the time since which no event has been pruned for its age, and the store's current time. All future
-// events are stored after that time.
+// RetainedSince returns the time since which the node's retention has pruned no event, and the store's current time. All future events
+// are stored after that time. Plans don't count, or one account's short retention would keep the streams of all accounts from resuming.
 func (s eventSource) RetainedSince(ctx context.Context) (since, now time.Time, err error) {
 	now, err = s.db.Now(ctx)
 	if s.retention > 0 {

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"time"
 
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/proto/waE2E"
@@ -36,6 +37,15 @@ var transferKinds = map[whatsmeow.MediaType]transfer.Kind{
 	whatsmeow.MediaDocument: transfer.Document,
 }
 
+// cacheTTL returns how long a downloaded file is cached. Under a plan's retention, it is the hour by which the other copies of a message
+// can outlive it.
+func cacheTTL(plan account.Plan) time.Duration {
+	if plan.RetentionSeconds > 0 {
+		return time.Hour
+	}
+	return 24 * time.Hour
+}
+
 // Fetch returns the file of an account's message, which is given as protobuf. It needs no session, because the path in
 // the message is signed. It fails with ErrNoFile, a *GoneError, ErrFileGone, ErrFileTooLarge, ErrFetchFailed or
 // ErrMediaBusy.
@@ -48,7 +58,7 @@ func (sh *Shared) Fetch(ctx context.Context, c ownership.Cliente, settings accou
 	key := cacheKey(c, att)
 	holder := fair.HolderOf(withAccount(ctx, c)) // the download outlives ctx
 	source := settings.Proxy + " " + att.GetDirectPath()
-	f, err := sh.cache.Get(ctx, key, source, func(ctx context.Context) (cache.Source, error) {
+	f, err := sh.cache.Get(ctx, key, source, cacheTTL(settings.Plan), func(ctx context.Context) (cache.Source, error) {
 		return sh.download(fair.WithHolder(ctx, holder), settings, att)
 	})
 	switch {
