@@ -62,6 +62,10 @@ var accessibleViews = []accessibleView{
 	{name: "settings", fragment: "#/accounts/51/settings", visible: "#settings", act: func(b browser) {
 		b.run(chromedp.Click("#has_hours"), chromedp.WaitVisible("#timezone"))
 	}},
+	{name: "plan", fragment: "#/accounts/51/plan", visible: "#plan"},
+	{name: "editing a plan", fragment: "#/accounts/51/plan", visible: "#plan", act: func(b browser) {
+		b.run(chromedp.Click("#edit-plan"), chromedp.WaitVisible("#plan-form"))
+	}},
 	{name: "linking", fragment: "#/accounts/90/connection?new", visible: "#qr", act: func(b browser) {
 		b.run(chromedp.Click("#hosted [type=submit]"), chromedp.WaitVisible("#hosted-url"))
 	}},

@@ -17,6 +17,7 @@ export default {
   "Choose before you link: the phone sends them only once.": "Elige antes de vincular: el teléfono los envía una sola vez.",
   "Code confirmed.": "Código confirmado.",
   "Connected since": "Conectada desde",
+  "Plan": "Plan",
   "Connection": "Conexión",
   "Continue": "Continuar",
   "Copy it now. It won't be shown again. Anyone who has it can link a phone to this account until {time}.":

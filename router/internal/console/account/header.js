@@ -68,6 +68,11 @@ function Commands({me, cliente, status, refresh, onDelete}) {
     title: t("Delete {name}?", {name}), action: t("Delete account"), run: onDelete,
     text: t("This unlinks the phone and deletes the account's messages, webhooks and settings. You can't undo this."),
   });
+  if (account?.suspended && !me.all) { // the other commands would be rejected
+    return account.phone && html`<${Menu} label=${t("Account actions")} items=${[
+      {label: t("Unlink phone"), icon: "unlink", danger: true, onSelect: unlink},
+    ]} />`;
+  }
   return html`<div id="commands" class="row">
     ${(!account || stateOf(account).kind === "stopped") &&
       html`<${Button} kind="primary" icon="play" onClick=${command("start", t("Starting the account…"))}>${t("Start")}<//>`}

@@ -8,18 +8,20 @@ import {t} from "../lib/i18n.js";
 import {html, useEffect, useState} from "../lib/preact.js";
 import {href, navigate} from "../lib/route.js";
 import {Empty, Loading, Tabs, toast} from "../lib/ui.js";
+import {SuspendedBanner} from "../plan/suspension.js";
 import {Connection} from "./connection.js";
 import {Header, Problems} from "./header.js";
 import {offerToRevokeKeys} from "./leftoverkeys.js";
 
-/** Each tab needs one of its scopes. */
+/** Each tab needs one of its scopes. A suspended tenant can use only those with whileSuspended. */
 const allTabs = [
   {name: "inbox", label: t("Inbox"), scopes: ["read", "send"]},
   {name: "outbox", label: t("Outbox|tab"), scopes: ["read", "send"]},
   {name: "batches", label: t("Batches"), scopes: ["read"]},
-  {name: "optouts", label: t("Opt-outs"), scopes: ["read"]},
+  {name: "optouts", label: t("Opt-outs"), scopes: ["read"], whileSuspended: true},
   {name: "webhooks", label: t("Webhooks"), scopes: ["webhooks"]},
   {name: "settings", label: t("Settings|tab"), scopes: ["control"]},
+  {name: "plan", label: t("Plan"), scopes: ["read"], whileSuspended: true},
   {name: "connection", label: t("Connection"), scopes: ["read", "control"]},
 ];
 
@@ -31,16 +33,19 @@ export default function Account({me, cliente, path: [name, ...path], query}) {
     if (!mayRead) return null;
     return request("GET", "session", {cliente, signal}).catch(nullOn(404));
   }, [cliente], {every: 2000});
-  const overview = useGet(mayRead && !me.isChatLimited ? "overview" : null, {cliente, query: {limit: 500}, every: 5000});
+  const isLockedOut = Boolean(status.data?.suspended) && !me.all;
+  const overview = useGet(mayRead && !isLockedOut && !me.isChatLimited ? "overview" : null, {cliente, query: {limit: 500}, every: 5000});
   const [isDeleting, setDeleting] = useState(false);
   const account = status.data ?? null, isMissing = mayRead && status.data === null;
   const problems = account ? problemFinder(overview.data?.attention)(account) : [];
   const changes = useChanges(account);
 
-  const tabs = allTabs.filter(tab => tab.scopes.some(me.may) && (!me.isChatLimited || tab.name === "inbox"));
+  const tabs = allTabs.filter(tab => tab.scopes.some(me.may) && (!me.isChatLimited || tab.name === "inbox"))
+    .filter(tab => !isLockedOut || tab.whileSuspended);
   const current = tabs.find(tab => tab.name === name);
   const needsLink = isMissing || account && !account.phone;
-  const first = needsLink && !me.isChatLimited ? "connection" : tabs[0]?.name;
+  const preferred = isLockedOut ? "plan" : needsLink && "connection";
+  const first = (tabs.find(tab => tab.name === preferred) ?? tabs[0])?.name;
   useEffect(() => {
     if (!current && first && !status.loading) navigate(href("accounts", cliente, first), {replace: true});
   }, [current, first, status.loading]);
@@ -68,6 +73,7 @@ export default function Account({me, cliente, path: [name, ...path], query}) {
 
   const props = {me, cliente, path, query, account, refresh};
   function content() {
+    if (!first && isLockedOut) return null;
     if (!first) return html`<${Empty} icon="key" title=${t("Your API key has no scope for this account.")} />`;
     if (status.loading || isDeleting || !current) return html`<${Loading} />`;
     if (current.name === "connection") return html`<${Connection} ...${props} isMissing=${isMissing} changes=${changes} />`;
@@ -76,6 +82,7 @@ export default function Account({me, cliente, path: [name, ...path], query}) {
   return html`
     <div class="account-top">
       <${Header} me=${me} cliente=${cliente} status=${status} problems=${problems} refresh=${refresh} onDelete=${remove} />
+      ${account?.suspended && html`<${SuspendedBanner} me=${me} cliente=${cliente} />`}
       <${Problems} cliente=${cliente} status=${status} problems=${problems} tabs=${tabs.map(tab => tab.name)} current=${name} />
       <${Tabs} label=${t("Account")} tabs=${tabs.map(tab => (
         {id: `tab-${tab.name}`, href: href("accounts", cliente, tab.name), label: tab.label, current: tab === current}))} />

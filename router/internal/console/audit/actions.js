@@ -11,6 +11,7 @@ const actions = Object.entries({
   "POST /session/logout": t("Unlinked the phone"),
   "DELETE /session": t("Deleted the account"),
   "PATCH /session/settings": t("Changed settings"),
+  "PATCH /session/plan": t("Changed the plan or suspension"),
   "POST /session/link": t("Created a linking URL"),
   "DELETE /session/link": t("Revoked the linking URLs"),
   "POST /pairing-code": t("Requested a pairing code"),

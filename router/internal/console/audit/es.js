@@ -14,6 +14,7 @@ export default {
   "Changed": "Cambios",
   "Changed a batch": "Cambió un lote",
   "Changed a webhook": "Cambió un webhook",
+  "Changed the plan or suspension": "Cambió el plan o la suspensión",
   "Changed settings": "Cambió la configuración",
   "Changed the online status": "Cambió el estado en línea",
   "Changes to accounts, webhooks, keys and the cluster in the last 90 days.":

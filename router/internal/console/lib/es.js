@@ -17,6 +17,7 @@ export default {
   "Check the proxy in this account's settings.": "Revisa el proxy en la configuración de esta cuenta.",
   "Close": "Cerrar",
   "Connected": "Conectada",
+  "Suspended": "Suspendida",
   "Connected, with problems": "Conectada, con problemas",
   "Connecting": "Conectando",
   "Connection lost": "Sin conexión",

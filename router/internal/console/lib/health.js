@@ -49,6 +49,10 @@ function outboxProblems(attention, id) {
 /** healthOf is like stateOf, but a connected account with problems doesn't look healthy. @param {Account} a @param {Problem[]} problems */
 export function healthOf(a, problems) {
   const state = stateOf(a);
+  if (a.suspended) {
+    const label = state.kind === "ready" ? t("Suspended") : `${t("Suspended")} · ${state.label}`;
+    return {...state, tone: /** @type {const} */ ("bad"), label};
+  }
   if (state.kind !== "ready" || !problems.length) return state;
   return {...state, tone: /** @type {const} */ ("warn"), label: t("Connected, with problems")};
 }
