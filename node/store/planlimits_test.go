@@ -82,6 +82,7 @@ func TestPlanRetentionDeletesEveryExpiredCopy(t *testing.T) {
 			storetest.Exec(t, f.Store, statement, database.Micros(old), database.Micros(recent))
 		}
 		storetest.Exec(t, f.Store, "UPDATE outbox_items SET report_at = 1 WHERE tag = 'unreported'")
+		storetest.Exec(t, f.Store, "UPDATE outbox_queues SET open_items = 1")
 		storetest.Exec(t, f.Store, "UPDATE chatwoot_messages SET created_at = CASE WHEN key = 'new' THEN $1::bigint ELSE 1 END", old.UnixMicro())
 		f.Check(f.Account.BotPauses.SetBotPause(f.Ctx, []string{"1@lid"}, account.BotPause{End: old, NeedsPersonSince: old}))
 		f.Check(f.Account.BotPauses.SetBotPause(f.Ctx, []string{"2@lid"}, account.BotPause{End: old, NeedsPersonSince: recent}))

@@ -152,11 +152,15 @@ func TestErrorsAreNotCached(t *testing.T) {
 	c := open(t, filepath.Join(t.TempDir(), "cache"), 100)
 	for i := range 1000 {
 		gone := fmt.Errorf("gone %d", i)
-		if _, err := c.Get(t.Context(), KeyOf(1, []byte("a")), "", 24*time.Hour, func(context.Context) (Source, error) { return nil, gone }); err != gone {
+		if _, err := c.Get(t.Context(), KeyOf(1, []byte("a")), "", 24*time.Hour, func(context.Context) (Source, error) {
+			return nil, gone
+		}); err != gone {
 			t.Fatalf("try %d: %v", i, err)
 		}
 	}
-	if _, err := c.Get(t.Context(), KeyOf(1, []byte("a")), "", 24*time.Hour, func(context.Context) (Source, error) { panic("on purpose") }); err == nil {
+	if _, err := c.Get(t.Context(), KeyOf(1, []byte("a")), "", 24*time.Hour, func(context.Context) (Source, error) {
+		panic("on purpose")
+	}); err == nil {
 		t.Error("Get returned no error after a panic")
 	}
 	if !read(t, c, "a", 4) {
@@ -247,4 +251,16 @@ func TestDropAccountsRemovesTheirFilesAndDownloads(t *testing.T) {
 	if c.DropAccounts([]int64{2}); !c.IsEmpty() || c.used != 0 {
 		t.Errorf("%d bytes are still in use", c.used)
 	}
+}
+
+func TestFileExpiresAfterItsTTL(t *testing.T) {
+	c := open(t, t.TempDir(), 100)
+	f, err := c.Get(t.Context(), Key{}, "", time.Millisecond, func(context.Context) (Source, error) {
+		return fakeFile{bytes.NewReader([]byte("a")), new(atomic.Int32)}, nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	testwait.Eventually(t, "an empty cache", c.IsEmpty)
 }

@@ -29,8 +29,8 @@ const (
 
 // These statements delete up to $2 rows of account $1 from before $3. The "+ 0" rules out the indexes by age.
 var (
-	// An upload has no chat. It isn't part of a conversation, and its media ID must stay valid.
-	planFilesSQL = database.BatchDelete("files", "cliente = $1 AND created_at + 0 < $3 AND chat <> ''", "cliente, id, sender")
+	// An upload has the empty address as its chat. It isn't part of a conversation, and its media ID must stay valid.
+	planFilesSQL = database.BatchDelete("files", "cliente = $1 AND created_at + 0 < $3 AND chat <> '@'", "cliente, id, sender")
 	planItemsSQL = database.BatchDelete("outbox_items", "cliente = $1 AND finished_at + 0 BETWEEN 1 AND $3 AND report_at = 0", "cliente, id")
 
 	planChatwootSQL = database.BatchDelete("chatwoot_messages", "cliente = $1 AND created_at + 0 < $3", "webhook, key")

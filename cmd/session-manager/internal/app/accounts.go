@@ -105,7 +105,7 @@ func (a accountLister) Get(ctx context.Context, c ownership.Cliente) (api.Accoun
 	}
 	info := a.describe(&entry)
 	info.Storage = a.usage.Usage(ctx, c)
-	info.Retention = a.retention
+	info.Retention = entry.Plan.Retention(a.retention)
 	if info.LastGap, err = device.ReadGap(ctx, a.store.DB, c); err != nil {
 		return api.Account{}, account.Queues{}, false, err
 	}
