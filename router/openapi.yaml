@@ -8792,7 +8792,7 @@ components:
           type: [integer, "null"]
           format: int64
           description: The account's storage limit, which replaces the node's `--account-storage`.
-          minimum: 1048576
+          minimum: 1000000
           maximum: 1125899906842624
         min_send_pace_ms:
           type: [integer, "null"]
@@ -8832,7 +8832,7 @@ components:
           type: [integer, "null"]
           format: int64
           description: The account's storage limit, which replaces the node's `--account-storage`.
-          minimum: 1048576
+          minimum: 1000000
           maximum: 1125899906842624
         min_send_pace_ms:
           type: [integer, "null"]

@@ -26,7 +26,7 @@ import (
 const (
 	minPlanRetention = time.Hour
 	maxPlanRetention = 10 * 365 * 24 * time.Hour
-	minPlanStorage   = 1 << 20
+	minPlanStorage   = 1_000_000
 	maxPlanStorage   = 1 << 50
 	maxPlanNewChats  = 100_000
 )
