@@ -8037,6 +8037,7 @@ components:
             - `SESSION_NOT_FOUND` (404): The account doesn't exist
             - `SESSION_NOT_READY` (409): The account's state doesn't allow this request; `message` names the state
             - `SESSION_STOPPED` (409): The account is stopped; call `POST /session/start`
+            - `ACCOUNT_SUSPENDED` (403): An operator has suspended the account with `PATCH /session/plan`
             - `ON_HOLD` (503): The database was restored with `--hold`, so no account connects and no webhook is called
             - `SESSION_BUSY` (503): The account has too many concurrent requests, or another command is in progress
             - `OWNER_UNAVAILABLE` (503): No node owns the account yet, or its owner didn't respond
@@ -8809,7 +8810,7 @@ components:
           type: [integer, "null"]
           format: int64
           description: The account's storage limit, which replaces the node's `--account-storage`.
-          minimum: 1048576
+          minimum: 1000000
           maximum: 1125899906842624
         min_send_pace_ms:
           type: [integer, "null"]
@@ -8849,7 +8850,7 @@ components:
           type: [integer, "null"]
           format: int64
           description: The account's storage limit, which replaces the node's `--account-storage`.
-          minimum: 1048576
+          minimum: 1000000
           maximum: 1125899906842624
         min_send_pace_ms:
           type: [integer, "null"]
