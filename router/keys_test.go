@@ -88,10 +88,10 @@ func (b *fakeStore) MarkKeysUsed(_ context.Context, names []string, _ time.Time)
 	return nil
 }
 
-func (b *fakeStore) IsKeyRevoked(_ context.Context, k account.Key) (bool, error) {
+func (b *fakeStore) KeyGrants(_ context.Context, k account.Key) (string, bool, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return !slices.ContainsFunc(b.keys, func(other account.Key) bool { return other.Name == k.Name }), nil
+	return "", !slices.ContainsFunc(b.keys, func(other account.Key) bool { return other.Name == k.Name }), nil
 }
 
 func (b *fakeStore) PutKey(_ context.Context, k account.Key) error {
@@ -105,13 +105,13 @@ func (b *fakeStore) PutKey(_ context.Context, k account.Key) error {
 	return nil
 }
 
-func (b *fakeStore) DeleteKey(_ context.Context, name string) (bool, error) {
+func (b *fakeStore) DeleteKey(ctx context.Context, name string) (account.Key, error) {
+	deleted, err := b.Key(ctx, name)
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	before := len(b.keys)
 	b.change++
 	b.keys = slices.DeleteFunc(b.keys, func(k account.Key) bool { return k.Name == name })
-	return len(b.keys) < before, nil
+	return deleted, err
 }
 
 func (b *fakeStore) PutAuditEntry(_ context.Context, act account.AuditEntry) error {

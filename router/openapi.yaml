@@ -5578,6 +5578,81 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
   /keys/{name}:
+    get:
+      operationId: getKeyByName
+      tags: [operator]
+      summary: Get an API key
+      description: |-
+        Returns a key with its `dependents`, which would fail if it were revoked.
+
+        Required scope: `operator`.
+      parameters:
+        - {name: name, in: path, description: The key's name., required: true, schema: {type: string, minLength: 1}}
+      responses:
+        "200":
+          description: The key, without its secret.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/APIKey"}
+              example:
+                name: "shop"
+                clientes: "51,52"
+                scopes: "read,send"
+                chats: null
+                expires_at: null
+                created_at: "2026-12-26T11:51:28.043Z"
+                last_used_at: null
+                dependents: [{cliente_id: 51, queued_items: 12, bridges: 1, linking_urls: 0}]
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+    patch:
+      operationId: changeKey
+      tags: [operator]
+      summary: Change an API key
+      description: |-
+        Replaces a key's accounts or scopes. Its queued items, Chatwoot bridges, streams and linking URLs keep working wherever it
+        keeps the permission. The first use prevents a rollback to release 1.0.
+
+        Required scope: `operator`.
+      parameters:
+        - {name: name, in: path, description: The key's name., required: true, schema: {type: string, minLength: 1}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/ChangeKeyRequest"}
+            example: {"clientes": [51, 52]}
+      responses:
+        "200":
+          description: The changed key.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/APIKey"}
+              example:
+                name: "shop"
+                clientes: "51,52"
+                scopes: "read,send"
+                chats: null
+                expires_at: null
+                created_at: "2026-12-26T11:51:28.043Z"
+                last_used_at: null
+                default_cliente_id: 51
+                will_fail: {queued_items: 0, bridges: 0, linking_urls: 0}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     delete:
       operationId: deleteKey
       tags: [operator]
@@ -5589,11 +5664,62 @@ paths:
       parameters:
         - {name: name, in: path, description: The key's name., required: true, schema: {type: string, minLength: 1}}
       responses:
-        "204": {description: The key is revoked.}
+        "204":
+          description: The key is revoked.
+          headers:
+            X-Will-Fail:
+              description: What depended on the key. The header is absent if that couldn't be counted.
+              schema: {type: string}
+              example: queued_items=12, bridges=1, linking_urls=0
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+  /keys/{name}/rotate-secret:
+    post:
+      operationId: rotateKeySecret
+      tags: [operator]
+      summary: Rotate an API key's secret
+      description: |-
+        Returns a new `key` and `app_secret`. Queued items, Chatwoot bridges and linking URLs keep working, so revoke a leaked key
+        instead. A registered Cloud API callback keeps the old `app_secret`. The first use prevents a rollback to release 1.0.
+
+        Required scope: `operator`.
+      parameters:
+        - {name: name, in: path, description: The key's name., required: true, schema: {type: string, minLength: 1}}
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/RotateKeyRequest"}
+            example: {"overlap_seconds": 3600}
+      responses:
+        "200":
+          description: The key, with its new secret.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/APIKey"}
+              example:
+                name: "shop"
+                clientes: "51,52"
+                scopes: "read,send"
+                chats: null
+                expires_at: null
+                created_at: "2026-12-26T11:51:28.043Z"
+                last_used_at: null
+                key: "smk_…"
+                app_secret: "85616c70…"
+                former_secret_ends: "2026-12-27T10:00:00.000Z"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
   /audit:
@@ -6878,11 +7004,22 @@ components:
         expires_at: {type: [string, "null"], format: date-time}
         created_at: {type: [string, "null"], format: date-time}
         last_used_at: {type: [string, "null"], format: date-time}
-        key: {type: string, description: The secret key. It is returned only when the key is created.}
+        key: {type: string, description: The secret key. It is returned only when the key is created or rotated.}
         app_secret:
           type: string
           description: >-
-            The secret that signs callbacks which this key sets through the Cloud API routes. It is returned only when the key is created.
+            The secret that signs callbacks which this key sets through the Cloud API routes. It is returned together with `key`.
+        default_cliente_id:
+          $ref: "#/components/schemas/AccountID"
+          description: The account of requests without `X-Cliente-Id`, if the key has several accounts and a default.
+        former_secret_ends: {type: string, format: date-time, description: "When the last former secret ends, if one still works."}
+        dependents:
+          type: array
+          description: What acts on behalf of the key, by account. Only `GET /keys/{name}` returns it.
+          items: {$ref: "#/components/schemas/KeyDependents"}
+        will_fail:
+          $ref: "#/components/schemas/KeyDependents"
+          description: After a change, what the key no longer permits. It is absent if that couldn't be counted.
         warning: {type: string, description: "Present if the key has no effect yet, for example because the node doesn't require keys."}
     APIKeyList:
       type: object
@@ -6928,6 +7065,31 @@ components:
       type: object
       required: [contacts]
       properties: {contacts: {type: array, items: {$ref: "#/components/schemas/Person"}}}
+    ChangeKeyRequest:
+      type: object
+      additionalProperties: false
+      minProperties: 1
+      properties:
+        clientes:
+          description: The accounts that the key can access, as an array or a comma-separated string, or `*` for all accounts.
+          anyOf:
+            - type: array
+              minItems: 1
+              items: {anyOf: [{$ref: "#/components/schemas/AccountID"}, {$ref: "#/components/schemas/AccountIDString"}]}
+            - {type: array, minItems: 1, maxItems: 1, items: {type: string, pattern: "^[*]$"}}
+            - {type: string, pattern: "^([*]|[1-9][0-9]{0,14}(,[1-9][0-9]{0,14})*)$"}
+            - {type: "null"}
+        scopes:
+          description: The key's scopes, as an array or a comma-separated string. `operator` requires a key for all accounts.
+          anyOf:
+            - {type: array, minItems: 1, items: {$ref: "#/components/schemas/Scope"}}
+            - {type: string, pattern: "^(read|send|control|webhooks|operator|metrics)(,(read|send|control|webhooks|operator|metrics))*$"}
+            - {type: "null"}
+        default_cliente_id:
+          description: >-
+            One of the key's accounts, for requests without `X-Cliente-Id`, or `null` for none. Without this field, a key for one account
+            that gains more keeps the first as its default, until it loses that account.
+          anyOf: [{$ref: "#/components/schemas/AccountID"}, {$ref: "#/components/schemas/AccountIDString"}, {type: "null"}]
     DefaultCountry:
       type: string
       description: >-
@@ -6938,9 +7100,26 @@ components:
       description: >-
         Whether a person wrote the message. Its `origin` is then `person`, unless it has `send_at`. In the outbox, a person's reply to a
         private message of the last 24 hours goes first and ignores the sending hours, unless it has `send_at` or `tag`.
+    KeyDependents:
+      type: object
+      required: [queued_items, bridges, linking_urls]
+      properties:
+        cliente_id: {$ref: "#/components/schemas/AccountID", description: The account. It is absent from a total.}
+        queued_items: {type: integer, description: Queued outbox items. They need the scope `send`.}
+        bridges: {type: integer, description: Chatwoot bridges. Their agents' messages need the scope `send`.}
+        linking_urls: {type: integer, description: Unused linking URLs. They need the scope `control`.}
     Markdown:
       type: [boolean, "null"]
       description: Whether to convert the text or the captions from Markdown to WhatsApp's formatting.
+    RotateKeyRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        overlap_seconds:
+          type: [integer, "null"]
+          description: How long the key's former secrets keep working at most. The default is 24 hours.
+          minimum: 0
+          maximum: 2592000
     UnlessBotPaused:
       type: [boolean, "null"]
       description: Whether to reject the message with 409 `BOT_PAUSED` if the bot is paused in the chat. Only for `POST /send`.
@@ -7962,6 +8141,10 @@ components:
         scopes: {type: string, description: "The key's scopes, separated by commas."}
         chats: {$ref: "#/components/schemas/KeyChats"}
         expires_at: {type: [string, "null"], format: date-time}
+        default_cliente_id:
+          $ref: "#/components/schemas/AccountID"
+          description: The account of requests without `X-Cliente-Id`, if the key has several accounts and a default.
+        secret_ends: {type: string, format: date-time, description: "When the request's secret ends, if a rotation has replaced it."}
         emulator: {type: boolean, description: "Present and `true` if the node runs with `--emulator`, so that nothing reaches WhatsApp."}
     DeadLetter:
       type: object

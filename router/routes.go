@@ -106,7 +106,7 @@ func (r *Router) phone(ctx context.Context, c ownership.Cliente) (string, error)
 
 func (r *Router) bridgeStores() chatwoot.Stores { return r.cfg.Stores().Chatwoot }
 
-func (r *Router) bridgeKeyProblem(ctx context.Context, bridge *account.Chatwoot) (string, error) {
+func (r *Router) bridgeKeyProblem(ctx context.Context, bridge *account.Webhook) (string, error) {
 	return r.cfg.Keys.BridgeProblem(ctx, r.cfg.Stores().Revocations, bridge)
 }
 

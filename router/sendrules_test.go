@@ -15,6 +15,7 @@ import (
 var reachNoOne = map[string][]string{
 	"the node's own data": {
 		"PUT /owners/{cliente}/target", "DELETE /owners/{cliente}/target", "PUT /drains/{node}", "DELETE /drains/{node}", "POST /keys",
+		"PATCH /keys/{name}", "POST /keys/{name}/rotate-secret",
 		"DELETE /keys/{name}", "DELETE /cluster/missing/{node}", "POST /webhooks", "PATCH /webhooks/{id}", "DELETE /webhooks/{id}",
 		"POST /webhooks/{id}/test", "POST /webhooks/{id}/rotate-secret", "POST /webhooks/{id}/redrive", "POST /webhooks/{id}/pause",
 		"POST /{id}/subscribed_apps", "DELETE /{id}/subscribed_apps", "POST /{id}", "POST /{id}/media",

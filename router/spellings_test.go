@@ -44,7 +44,9 @@ func TestEveryValueHasOneMeaningInAllSpellings(t *testing.T) {
 }
 
 // strictValues have only one spelling: the ID of a JSON-RPC request is opaque, and IDs of accounts are read as in X-Cliente-Id.
-var strictValues = []string{"POST /mcp .body.id", "POST /keys .body.clientes"}
+var strictValues = []string{
+	"POST /mcp .body.id", "POST /keys .body.clientes", "PATCH /keys/{name} .body.clientes", "PATCH /keys/{name} .body.default_cliente_id",
+}
 
 // respell tries the spellings of each value in an operation's samples, and returns their number.
 func (n *effectsNode) respell(route string, samples []sample) (compared int) {

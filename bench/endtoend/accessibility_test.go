@@ -149,6 +149,14 @@ var accessibleViews = []accessibleView{
 		b.run(chromedp.Click("#create-key"), chromedp.SendKeys("#key-name", "shop"), chromedp.SendKeys("#key-accounts", "51"+kb.Enter),
 			chromedp.WaitVisible("#new-key"))
 	}},
+	{name: "editing a key", fragment: "#/keys", visible: "#keys", prepare: prepareKey("edited"), act: func(b browser) {
+		b.chooseFromMenu(`tr[@data-key="edited"]`, "Edit key")
+		b.run(chromedp.WaitVisible("#key-default"))
+	}},
+	{name: "rotating a key", fragment: "#/keys", visible: "#keys", prepare: prepareKey("rotated"), act: func(b browser) {
+		b.chooseFromMenu(`tr[@data-key="rotated"]`, "Rotate secret")
+		b.run(chromedp.WaitVisible("#key-overlap"))
+	}},
 	{name: "audit log", fragment: "#/audit", visible: "#audit", prepare: prepareKey("audited")},
 	{name: "an audit entry", fragment: "#/audit", visible: "#audit", prepare: prepareKey("detailed"), act: func(b browser) {
 		b.run(chromedp.Click("#audit button"), chromedp.WaitVisible("dialog"))

@@ -83,3 +83,38 @@ func TestConsoleCreatesAndAcceptsChatLimitedKey(t *testing.T) {
 	b.run(chromedp.WaitVisible(`#tab-inbox[aria-current]`), chromedp.WaitNotPresent("#to-overview"),
 		chromedp.WaitNotPresent("#tab-connection"))
 }
+
+// An operator widens and rotates a key, and is told what a narrowing or a revocation would end before anything changes.
+func TestConsoleChangesAndRotatesKey(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	f, _, operator := startForKeyChanges(t, 1)
+	shop := operator.using(operator.want(201, "POST /keys", object{"name": "shop", "clientes": "51"}))
+	shop.want(202, "POST /outbox", textTo(f.ana, "Queued"))
+	const row, question = `tr[@data-key="shop"]`, `dialog[@role="alertdialog"]`
+	b := f.browse(f.node, "/#/keys")
+	b.signIn(operator.secret)
+
+	b.chooseFromMenu(row, "Edit key")
+	b.run(chromedp.SetValue("#key-accounts", "52"))
+	b.clickButton("dialog", "Save key")
+	b.waitText("key-losses", "Queued messages that will fail: 1")
+	b.clickButton(question, "Cancel")
+	b.run(chromedp.WaitNotPresent("#key-losses"), chromedp.SetValue("#key-accounts", "51, 52"))
+	b.clickButton("dialog", "Save key")
+	b.waitText("keys", "Default: 51")
+
+	b.chooseFromMenu(row, "Rotate secret")
+	b.clickButton("dialog", "Rotate secret")
+	secret, err := chromedp.Run(b.ctx, chromedp.TextContent("#new-key"))
+	f.must(err)
+	b.clickButton("dialog", "Done")
+	b.waitText("keys", "Old secret ends")
+	shop.using(object{"key": secret}).want(202, "POST /outbox", textTo(f.ana, "Queued too"))
+	if got := shop.want(200, "GET /key", nil); got["secret_ends"] == nil {
+		t.Errorf("the old secret gets %v, want its end", got)
+	}
+
+	b.chooseFromMenu(row, "Revoke key")
+	b.waitText("key-losses", "Queued messages that will fail: 2")
+}

@@ -182,6 +182,9 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	must(204, "DELETE", hookPath, c, nil, nil)
 
 	must(201, "POST", "/keys", c, map[string]string{"name": "shop", "clientes": "51"}, nil)
+	must(200, "PATCH", "/keys/shop", c, map[string]string{"clientes": "51,52"}, nil)
+	must(200, "POST", "/keys/shop/rotate-secret", c, nil, nil)
+	must(200, "GET", "/keys/shop", c, nil, nil)
 	must(204, "DELETE", "/keys/shop", c, nil, nil)
 	must(200, "PUT", "/owners/N/target", c, map[string]string{"node": n.Name()}, nil)
 	must(200, "DELETE", "/owners/N/target", c, nil, nil)

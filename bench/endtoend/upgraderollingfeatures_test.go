@@ -17,6 +17,7 @@ var rollingFeatures = []func(*rollingFixture) (check func(*cluster.Node)){
 	(*rollingFixture).settingsSurvive,       // harmless
 	(*rollingFixture).webhookOptionsSurvive, // harmless
 	(*rollingFixture).repliesResetUnread,    // harmless
+	(*rollingFixture).keyChangesAreRefused,  // refused
 	(*rollingFixture).versionsAreShown,      // harmless
 	(*rollingFixture).plansAreRefused,       // refused
 

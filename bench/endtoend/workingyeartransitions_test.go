@@ -35,6 +35,7 @@ var yearTransitions = []transition{
 	{"kill", (*workingYear).kill},
 	{"restore", (*workingYear).restore},
 	{"erase", (*workingYear).eraseCustomers},
+	{"keys", (*workingYear).changeKeys},
 	{"outage", (*workingYear).outage},
 	{"pause", (*workingYear).pausedOutage},
 	{"expiry", (*workingYear).expire},

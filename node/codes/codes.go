@@ -271,8 +271,8 @@ var (
 		"The account was linked to another number after the item was accepted")
 	OutboxWithdrawn = add("OUTBOX_WITHDRAWN", 0, "The conversation in Chatwoot was deleted, or its number was changed",
 		"While an agent's message waited, its conversation in Chatwoot was deleted or its contact's number was changed")
-	OutboxKeyRevoked = add("OUTBOX_KEY_REVOKED", 0, "The API key that created the item was revoked",
-		"The API key that created the item was revoked")
+	OutboxKeyRevoked = add("OUTBOX_KEY_REVOKED", 0, "The API key that created the item was revoked, or may no longer send it",
+		"The API key that created the item was revoked, or has lost the account or the scope `send`")
 )
 
 // Webhooks, API keys and operator commands.

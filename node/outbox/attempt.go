@@ -72,7 +72,7 @@ func (t *turn) deliver(ctx context.Context, item *account.DueItem) error {
 		return errNumberChanged
 	}
 	if item.APIKey != "" && item.State == account.OutboxQueued {
-		if revoked, err := t.scheduler.cfg.IsRevoked(ctx, item.APIKey); err != nil {
+		if revoked, err := t.scheduler.cfg.IsRevoked(ctx, item.APIKey, t.hold.Cliente()); err != nil {
 			return err
 		} else if revoked {
 			return errKeyRevoked

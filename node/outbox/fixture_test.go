@@ -76,7 +76,7 @@ func withAccount(t *testing.T, test func(t *testing.T, a *fakeAccount)) {
 		fx := &fixture{t: t}
 		fx.scheduler = New(Config{
 			Store: fx, Describe: api.DescribeSendError, Log: slog.New(slog.DiscardHandler),
-			IsRevoked:   func(_ context.Context, key string) (bool, error) { return key == revokedKey, nil },
+			IsRevoked:   func(_ context.Context, key string, _ ownership.Cliente) (bool, error) { return key == revokedKey, nil },
 			IsWithdrawn: func(context.Context, *ownership.Hold, string) (bool, error) { return false, nil },
 			TenantOf:    func(key string) string { return key },
 			ParseChat:   func(text string) (address.Chat, error) { return []string{text}, nil },

@@ -57,8 +57,8 @@ type Config struct {
 	Store Store
 	// Describe returns what the API would report for the error of a send. ok is false if the error means that the ownership has ended.
 	Describe func(err error) (f account.SendFailure, ok bool)
-	// IsRevoked reports whether the API key that created an item has been revoked.
-	IsRevoked func(ctx context.Context, key string) (bool, error)
+	// IsRevoked reports whether the API key that created an item has been revoked, or may no longer send for the account.
+	IsRevoked func(ctx context.Context, key string, c ownership.Cliente) (bool, error)
 	// IsWithdrawn reports whether the help desk that created an item no longer wants it sent.
 	IsWithdrawn func(ctx context.Context, hold *ownership.Hold, item string) (bool, error)
 	// TenantOf returns the name of the API key that created an item, or "" if that key has no share of its own.

@@ -42,7 +42,7 @@ func TestRevokedKeysDifferFromExpiredOnes(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got, err := s.Keys.IsKeyRevoked(ctx, k); got != row.want || err != nil {
+			if _, got, err := s.Keys.KeyGrants(ctx, k); got != row.want || err != nil {
 				t.Errorf("%s: got %v, %v", row.name, got, err)
 			}
 		}

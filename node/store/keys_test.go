@@ -27,8 +27,8 @@ func TestKeysVersionChangesWithTheKeys(t *testing.T) {
 		if err := s.Keys.PutKey(ctx, account.Key{Name: "new", Grants: "new", Created: now}); err != nil {
 			t.Fatal(err)
 		}
-		if known, err := s.Keys.DeleteKey(ctx, "old"); !known || err != nil {
-			t.Fatal(known, err)
+		if deleted, err := s.Keys.DeleteKey(ctx, "old"); deleted.Name == "" || err != nil {
+			t.Fatal(deleted, err)
 		}
 		if after, err := s.Keys.KeysVersion(ctx); err != nil || after == before {
 			t.Errorf("after adding and deleting a key, the version is still %v, %v", after, err)

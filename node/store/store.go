@@ -152,7 +152,6 @@ func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.
 		Links:       links.NewStore(db),
 		Webhooks:    webhooks.NewStore(db, keyring),
 		Deliveries:  webhooks.NewDeliveries(db),
-		Keys:        admin.NewKeys(db),
 		Audit:       admin.NewAuditLog(db),
 		Quarantine:  admin.NewQuarantineStore(db.Pool),
 		WebVersions: admin.NewWebVersions(db),
@@ -169,6 +168,7 @@ func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.
 	s.Counters, s.Nodes, s.Problems = overview.NewCounters(db), overview.NewNodes(db), overview.NewProblems(db)
 	s.Versions = admin.NewVersions(db, members, s.Nodes, s.Audit)
 	s.Plans = admin.NewPlans(db, s.Versions)
+	s.Keys = admin.NewKeys(db, s.Versions, s.Webhooks)
 	s.Exporter = dump.NewExporter(db, keyring, s.Contacts)
 	return s
 }

@@ -36,7 +36,7 @@ type Config struct {
 	// Chat returns the JIDs that a phone number or JID may refer to, most likely first.
 	Chat func(text string) (address.Chat, error)
 	// KeyProblem returns why a Chatwoot bridge's API key no longer lets it send, or "".
-	KeyProblem func(ctx context.Context, bridge *account.Chatwoot) (string, error)
+	KeyProblem func(ctx context.Context, bridge *account.Webhook) (string, error)
 	// Phone returns an account's phone number as digits, or "" if it isn't known.
 	Phone          func(ctx context.Context, c ownership.Cliente) (string, error)
 	MaxAuditWrites int           // limit on concurrent audit writes, for operators and again for all other callers

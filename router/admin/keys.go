@@ -13,6 +13,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/cloudapi"
 	"session-manager/node/codes"
+	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
 	"session-manager/router/internal/rest"
@@ -21,9 +22,12 @@ import (
 
 func (h *Handler) keyRoutes() []call.Action {
 	return []call.Action{
-		commandRoute("GET /keys", "limit cursor", 0, h.ListKeys),
-		commandRoute("POST /keys", "", call.HasBody|call.Audited|call.NoRetry, h.CreateKey),
-		commandRoute("DELETE /keys/{name}", "", call.Audited|call.Repeatable, h.RevokeKey),
+		commandRoute("GET /keys", "limit cursor", 0, h.withKeys(h.ListKeys)),
+		commandRoute("POST /keys", "", call.HasBody|call.Audited|call.NoRetry, h.withKeys(h.CreateKey)),
+		commandRoute("GET /keys/{name}", "", call.Slow, h.withKeys(h.GetKey)),
+		commandRoute("PATCH /keys/{name}", "", call.HasBody|call.Audited|call.Repeatable, h.withKeys(h.ChangeKey)),
+		commandRoute("POST /keys/{name}/rotate-secret", "", call.HasBody|call.Audited|call.NoRetry, h.withKeys(h.RotateKey)),
+		commandRoute("DELETE /keys/{name}", "", call.Audited|call.Repeatable, h.withKeys(h.RevokeKey)),
 		{Name: "key", Route: "GET /key", Scope: keys.Read, Account: call.NoAccount, Flags: call.AnyKey, Local: h.OwnKey},
 	}
 }
@@ -33,7 +37,23 @@ type KeyStore interface {
 	Keys(ctx context.Context) ([]account.Key, error)
 	// PutKey returns account.ErrNameTaken if a key has that name.
 	PutKey(ctx context.Context, k account.Key) error
-	DeleteKey(ctx context.Context, name string) (bool, error)
+	KeyDependents(ctx context.Context, ref string) (map[ownership.Cliente]account.KeyDependents, error)
+
+	// These return account.ErrNoKey if no key has that name.
+	Key(ctx context.Context, name string) (account.Key, error)
+	ChangeKey(ctx context.Context, name string, caller account.AuditEntry, change func(*account.Key) error) (account.Key, error)
+	DeleteKey(ctx context.Context, name string) (account.Key, error)
+}
+
+// withKeys passes the store to a handler, once this node has opened it.
+func (h *Handler) withKeys(serve func(context.Context, *call.Request, KeyStore) call.Response) handlerFunc {
+	return func(ctx context.Context, req *call.Request) call.Response {
+		store := h.cfg.Stores().Keys
+		if store == nil {
+			return h.reject(req, rest.ErrStarting)
+		}
+		return serve(ctx, req, store)
+	}
 }
 
 // keyBody is the JSON form of an API key.
@@ -48,10 +68,15 @@ type keyBody struct {
 	Key      string   `json:"key,omitempty"`
 	Secret   string   `json:"app_secret,omitempty"` // signs webhooks that the key creates through the Cloud API routes
 	Warning  string   `json:"warning,omitempty"`
+
+	Default    ownership.Cliente      `json:"default_cliente_id,omitempty"`
+	FormerEnds string                 `json:"former_secret_ends,omitempty"`
+	Dependents []dependentsBody       `json:"dependents,omitzero"`
+	WillFail   *account.KeyDependents `json:"will_fail,omitempty"`
 }
 
 func keyBodyOf(k *account.Key, g *keys.Grant) keyBody {
-	b := keyBody{Name: k.Name, Clientes: g.FormatClientes(), Scopes: g.Scopes.String(), Chats: g.Chats}
+	b := keyBody{Name: k.Name, Clientes: g.FormatClientes(), Scopes: g.Scopes.String(), Chats: g.Chats, Default: g.Default}
 	for _, field := range []struct {
 		to *(*string)
 		at time.Time
@@ -60,15 +85,15 @@ func keyBodyOf(k *account.Key, g *keys.Grant) keyBody {
 			*field.to = new(rest.Time(field.at))
 		}
 	}
+
+	if n := len(k.FormerSecrets); n > 0 && time.Now().Before(k.FormerSecrets[n-1].Ends) {
+		b.FormerEnds = rest.Time(k.FormerSecrets[n-1].Ends)
+	}
 	return b
 }
 
 // ListKeys handles GET /keys. Keys are sorted by name, and the cursor is the last name returned.
-func (h *Handler) ListKeys(ctx context.Context, req *call.Request) call.Response {
-	store := h.cfg.Stores().Keys
-	if store == nil {
-		return h.reject(req, rest.ErrStarting)
-	}
+func (h *Handler) ListKeys(ctx context.Context, req *call.Request, store KeyStore) call.Response {
 	limit, _, err := rest.Page(req, false)
 	if err != nil {
 		return h.reject(req, err)
@@ -81,7 +106,7 @@ func (h *Handler) ListKeys(ctx context.Context, req *call.Request) call.Response
 	page, next := make([]keyBody, 0, min(limit, len(all))), (*string)(nil)
 	slices.SortFunc(all, func(a, b account.Key) int { return strings.Compare(a.Name, b.Name) }) // database collations differ
 	for i := range all {
-		g, err := keys.ParseLine(all[i].Grants)
+		g, err := keys.FromStore(&all[i])
 		if err != nil || all[i].Name <= after {
 			continue
 		}
@@ -102,11 +127,7 @@ var errInvalidKey = errors.New(`want {"name":"shop","clientes":"51,52","scopes":
 var errExpired = codes.AlreadyExpired.New("the key has already expired")
 
 // CreateKey handles POST /keys. The new key is valid on all nodes, and appears only in this response.
-func (h *Handler) CreateKey(ctx context.Context, req *call.Request) call.Response {
-	store := h.cfg.Stores().Keys
-	if store == nil {
-		return h.reject(req, rest.ErrStarting)
-	}
+func (h *Handler) CreateKey(ctx context.Context, req *call.Request, store KeyStore) call.Response {
 	k, g, key, err := h.newKey(req.Body)
 	if err == nil {
 		err = store.PutKey(ctx, k)
@@ -175,20 +196,18 @@ func (h *Handler) newKey(body []byte) (k account.Key, g keys.Grant, key string, 
 	return k, g, key, err
 }
 
-// RevokeKey handles DELETE /keys/{name}.
-func (h *Handler) RevokeKey(ctx context.Context, req *call.Request) call.Response {
-	store := h.cfg.Stores().Keys
-	if store == nil {
-		return h.reject(req, rest.ErrStarting)
-	}
-	known, err := store.DeleteKey(ctx, req.Arg("name"))
-	switch {
-	case err != nil:
+// RevokeKey handles DELETE /keys/{name}. Callers expect 204, so a header says what will fail.
+func (h *Handler) RevokeKey(ctx context.Context, req *call.Request, store KeyStore) call.Response {
+	k, err := store.DeleteKey(ctx, req.Arg("name"))
+	if err != nil {
 		return h.reject(req, err)
-	case !known:
-		return req.Reject(codes.KeyNotFound)
 	}
-	return call.NoContent
+
+	resp := call.NoContent
+	if lost := h.willFail(ctx, store, &k, new(keys.Grant)); lost != nil {
+		resp.WillFail = fmt.Sprintf("queued_items=%d, bridges=%d, linking_urls=%d", lost.QueuedItems, lost.Bridges, lost.LinkingURLs)
+	}
+	return resp
 }
 
 // OwnKey handles GET /key, which returns the permissions of the caller's key. A port without keys allows everything.
@@ -200,9 +219,16 @@ func (h *Handler) OwnKey(_ context.Context, req *call.Request) call.Response {
 		Chats    []string `json:"chats"`
 		Expires  *string  `json:"expires_at"`
 		Emulator bool     `json:"emulator,omitempty"`
+
+		Default    ownership.Cliente `json:"default_cliente_id,omitempty"`
+		SecretEnds string            `json:"secret_ends,omitempty"`
 	}{Clientes: "*", Scopes: (keys.TenantScopes | keys.Operator | keys.Metrics).String(), Emulator: h.cfg.IsEmulated}
 	if g := req.Grant; g != nil {
 		body.Name, body.Clientes, body.Scopes, body.Chats = &g.Name, g.FormatClientes(), g.Scopes.String(), g.Chats
+		body.Default = g.Default
+		if !g.SecretEnds.IsZero() {
+			body.SecretEnds = rest.Time(g.SecretEnds)
+		}
 		if !g.Expires.IsZero() {
 			body.Expires = new(rest.Time(g.Expires))
 		}

@@ -145,7 +145,7 @@ func (q *WebhookRequest) describe(ctx context.Context, w *account.Webhook) (webh
 		return b, nil
 	}
 
-	problem, err := q.keyProblem(ctx, &w.Chatwoot)
+	problem, err := q.keyProblem(ctx, w)
 	if problem == "" && w.Chatwoot.BadSignature {
 		problem = badSignature
 	}

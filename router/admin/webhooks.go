@@ -63,7 +63,7 @@ type WebhookRequest struct {
 	webhooks   Webhooks
 	deliveries Deliveries
 	phone      func(context.Context, ownership.Cliente) (string, error)
-	keyProblem func(context.Context, *account.Chatwoot) (string, error)
+	keyProblem func(context.Context, *account.Webhook) (string, error)
 }
 
 // Webhook adapts a method of WebhookRequest to a route handler.

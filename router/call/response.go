@@ -30,6 +30,7 @@ type Response struct {
 	RetryAfter    int         // seconds; 0 omits the header
 	Location      string      // URL of the created resource
 	Allow         string      // allowed methods, for a 405
+	WillFail      string      // the header X-Will-Fail of a revocation; not forwarded
 	Policy        string      // Content-Security-Policy of a page
 	Encoding      string      // content encoding of Body, such as gzip
 	Reason        string      // why the account isn't READY, or its last error

@@ -37,7 +37,7 @@ func TestLineWithInvalidChatsIsRejected(t *testing.T) {
 		"read *", "read ,", "read 7@lid,", "read 5491100000001", "read 5491100000001@c.us", "read 7:1@lid", "read status@broadcast",
 		"read 7@lid 8@lid", "7@lid", "read,control 7@lid", "webhooks 7@lid", "operator 7@lid", "metrics 7@lid",
 	} {
-		if _, err := ParseLine("bot " + strings.Repeat("0f", 32) + " * " + fields); !errors.Is(err, ErrMalformed) {
+		if _, err := Parse("bot " + strings.Repeat("0f", 32) + " * " + fields); !errors.Is(err, ErrMalformed) {
 			t.Errorf("%q: got %v, want ErrMalformed", fields, err)
 		}
 	}

@@ -77,7 +77,7 @@ func (f *File) Check(key []byte) *Grant {
 	return f.shared.Load().Check(key)
 }
 
-// Current returns the current version of a grant, or nil if its key was revoked or has expired.
+// Current returns the current version of a grant, or nil if its key was revoked or has expired, or if its secret has ended.
 func (f *File) Current(g *Grant) *Grant {
 	for _, set := range [...]*Set{f.set.Load(), f.shared.Load()} {
 		for _, current := range *set {

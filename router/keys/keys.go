@@ -39,7 +39,8 @@ var (
 	ErrInvalidName = errors.New("a key name must be 1 to 64 letters, digits, dots, dashes or underscores")
 )
 
-// Grant holds the permissions of a key.
+// Grant holds the permissions of a key, for a caller who presents one of its secrets. After a rotation, a key has a Grant for each secret
+// that still works. Reference identifies the key, and File.Current follows the secret.
 type Grant struct {
 	Name     string
 	All      bool                // valid for every account
@@ -47,10 +48,14 @@ type Grant struct {
 	Scopes   Scopes              // at least one
 	Chats    []string            // sorted canonical JIDs of the only chats that the key may use; nil: no limit
 	Expires  time.Time           // zero: never
-	hash     [sha256.Size]byte
-	used     *atomic.Bool // whether it was used since the last report; nil: not tracked
+	Default  ownership.Cliente   // see DefaultAccount
+	used     *atomic.Bool        // whether it was used since the last report; nil: not tracked
 
 	clusterRef string // see Reference; empty for a key from a file
+
+	// These describe the secret.
+	hash       [sha256.Size]byte
+	SecretEnds time.Time // zero unless a rotation has replaced it
 }
 
 // Allows reports whether the key is valid for the account.
@@ -60,6 +65,22 @@ func (g *Grant) Allows(c ownership.Cliente) bool {
 	}
 	_, found := slices.BinarySearch(g.Clientes, c)
 	return found
+}
+
+// Permits reports whether the key has a scope for an account.
+func (g *Grant) Permits(c ownership.Cliente, scope Scopes) bool {
+	return g.Allows(c) && g.HasScope(scope)
+}
+
+// DefaultAccount returns the account of the key's requests that name none, or 0 if there is none. g may be nil.
+func (g *Grant) DefaultAccount() ownership.Cliente {
+	switch {
+	case g == nil:
+		return 0
+	case !g.All && len(g.Clientes) == 1:
+		return g.Clientes[0]
+	}
+	return g.Default
 }
 
 // Set is the content of a keys file.
@@ -84,7 +105,10 @@ func (s Set) Check(key []byte) *Grant {
 	return found
 }
 
-func (g *Grant) expired() bool { return !g.Expires.IsZero() && !time.Now().Before(g.Expires) }
+func (g *Grant) expired() bool {
+	until := g.ValidUntil()
+	return !until.IsZero() && !time.Now().Before(until)
+}
 
 // Parse parses the text of a keys file.
 func Parse(text string) (Set, error) {

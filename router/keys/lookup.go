@@ -14,8 +14,8 @@ const (
 	lookupTimeout = time.Second
 )
 
-// lookups lets requests with an unknown key wait for the next read of the store: the key may have just been created at another
-// node.
+// lookups lets requests wait for the next read of the store before they are rejected: their key may have just been created, rotated or
+// widened at another node.
 type lookups struct {
 	requested chan struct{} // capacity 1: a read is requested
 

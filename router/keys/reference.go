@@ -5,11 +5,11 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/ownership"
 )
 
 // References are stored, so their formats must not change.
@@ -19,7 +19,7 @@ const (
 )
 
 // Reference returns a text that identifies the key for File.IsRevoked, and that can't be used to recover or present the key. It returns ""
-// for a nil grant.
+// for a nil grant. Changes and rotations keep it.
 func (g *Grant) Reference() string {
 	switch {
 	case g == nil:
@@ -73,8 +73,8 @@ func (f *File) grantOf(ref string) *Grant {
 	return nil
 }
 
-// clusterReference returns the reference to a key of the cluster. The creation time tells it apart from later keys with the same name.
-func clusterReference(k *account.Key) string {
+// ReferenceTo returns the reference to a key of the cluster. The creation time tells it apart from later keys with the same name.
+func ReferenceTo(k *account.Key) string {
 	var expires int64
 	if !k.Expires.IsZero() {
 		expires = k.Expires.UnixMicro()
@@ -83,31 +83,31 @@ func clusterReference(k *account.Key) string {
 }
 
 // BridgeProblem returns why the key that has set up a Chatwoot bridge no longer lets it send, or "" if it does. f may be nil.
-func (f *File) BridgeProblem(ctx context.Context, store Revocations, bridge *account.Chatwoot) (string, error) {
+func (f *File) BridgeProblem(ctx context.Context, store Revocations, w *account.Webhook) (string, error) {
 	const advice = "; save the bridge again with a valid key"
+	bridge := &w.Chatwoot
 	if !bridge.KeyExpires.IsZero() && !time.Now().Before(bridge.KeyExpires) {
 		return "The API key that set up the bridge has expired" + advice, nil
 	}
-	if revoked, err := f.IsRevoked(ctx, store, bridge.APIKey); err != nil || !revoked {
+	if revoked, err := f.IsRevoked(ctx, store, bridge.APIKey, ownership.Cliente(w.Cliente), Send); err != nil || !revoked {
 		return "", err
 	}
-	return "The API key that set up the bridge was revoked" + advice, nil
+	return "The API key that set up the bridge was revoked, or may no longer send for this account" + advice, nil
 }
 
-// IsRevoked reports whether the key that Grant.Reference returned ref for was revoked. A key that has only expired is not revoked. A key
-// from a keys file is revoked if this node's file lacks it. The store is queried only for a cluster key that isn't in memory.
+// IsRevoked reports whether the key that Grant.Reference returned ref for has lost a scope for an account, because it was revoked or
+// narrowed. A key that has only expired is not revoked. A key from a keys file is judged by this node's file.
 //
-// f is nil on a node without a keys file, which recognizes only revoked cluster keys.
-func (f *File) IsRevoked(ctx context.Context, store Revocations, ref string) (bool, error) {
-	matches := func(g *Grant) bool { return g.Reference() == ref }
-	switch {
-	case ref == "":
+// f is nil on a node without a keys file, which judges only cluster keys.
+func (f *File) IsRevoked(ctx context.Context, store Revocations, ref string, c ownership.Cliente, scope Scopes) (bool, error) {
+	switch known := f.grantOf(ref); {
+	case ref == "", known != nil && known.Permits(c, scope):
 		return false, nil
 	case strings.HasPrefix(ref, filePrefix):
-		return f != nil && !slices.ContainsFunc(*f.set.Load(), matches), nil
-	case f != nil && slices.ContainsFunc(*f.shared.Load(), matches):
-		return false, nil
+		return f != nil, nil
 	}
+
+	// Only the store can deny, because another node may have just created or widened the key.
 	var k account.Key
 	var created, expires int64
 	if _, err := fmt.Sscanf(ref, clusterFormat, &k.Name, &created, &expires); err != nil {
@@ -116,5 +116,11 @@ func (f *File) IsRevoked(ctx context.Context, store Revocations, ref string) (bo
 	if k.Created = time.UnixMicro(created); expires != 0 {
 		k.Expires = time.UnixMicro(expires)
 	}
-	return store.IsKeyRevoked(ctx, k)
+
+	grants, revoked, err := store.KeyGrants(ctx, k)
+	if err != nil || grants == "" {
+		return revoked, err
+	}
+	g, err := parseLine(grants)
+	return err == nil && !g.Permits(c, scope), err
 }

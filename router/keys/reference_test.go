@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -16,14 +17,15 @@ import (
 // revocations is a store that gives a fixed answer, and records the questions.
 type revocations struct {
 	Store
+	grants  string
 	revoked bool
 	err     error
 	asked   []account.Key
 }
 
-func (s *revocations) IsKeyRevoked(_ context.Context, k account.Key) (bool, error) {
+func (s *revocations) KeyGrants(_ context.Context, k account.Key) (string, bool, error) {
 	s.asked = append(s.asked, k)
-	return s.revoked, s.err
+	return s.grants, s.revoked, s.err
 }
 
 // openWithKey returns a keys file with one key, named shop.
@@ -56,7 +58,7 @@ func TestKeyFromAFileIsRevokedIfTheFileLacksIt(t *testing.T) {
 	}{
 		{"valid", f, g, false}, {"another key with its name", replaced, g, true}, {"no file", nil, g, false}, {"no key", f, nil, false},
 	} {
-		if got, err := row.file.IsRevoked(t.Context(), nil, row.g.Reference()); got != row.want || err != nil {
+		if got, err := row.file.IsRevoked(t.Context(), nil, row.g.Reference(), 51, Send); got != row.want || err != nil {
 			t.Errorf("%s: got %v, %v", row.name, got, err)
 		}
 	}
@@ -78,7 +80,7 @@ func TestClusterKeyIsRevokedOnlyIfTheStoreSaysSo(t *testing.T) {
 	log := slog.New(slog.DiscardHandler)
 	f.setShared([]account.Key{stored}, log)
 	ref := f.Check([]byte(key)).Reference()
-	if got, err := f.IsRevoked(t.Context(), nil, ref); got || err != nil {
+	if got, err := f.IsRevoked(t.Context(), nil, ref, 51, Send); got || err != nil {
 		t.Errorf("a key in memory: got %v, %v", got, err)
 	}
 
@@ -86,8 +88,8 @@ func TestClusterKeyIsRevokedOnlyIfTheStoreSaysSo(t *testing.T) {
 	want := account.Key{Name: stored.Name, Created: stored.Created, Expires: stored.Expires}
 	for _, file := range []*File{f, nil} {
 		for _, store := range []*revocations{{revoked: true}, {}, {err: errors.New("unavailable")}} {
-			got, err := file.IsRevoked(t.Context(), store, ref)
-			if got != store.revoked || err != store.err || len(store.asked) != 1 || store.asked[0] != want {
+			got, err := file.IsRevoked(t.Context(), store, ref, 51, Send)
+			if got != store.revoked || err != store.err || len(store.asked) != 1 || !reflect.DeepEqual(store.asked[0], want) {
 				t.Errorf("got %v, %v from %+v", got, err, store)
 			}
 		}

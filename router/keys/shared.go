@@ -21,10 +21,11 @@ type Store interface {
 	Revocations
 }
 
-// Revocations tells revoked keys from expired ones.
+// Revocations tells what has become of a key.
 type Revocations interface {
-	// IsKeyRevoked reports whether the key with k's Name, Created and Expires was revoked, as opposed to being valid or expired.
-	IsKeyRevoked(ctx context.Context, k account.Key) (bool, error)
+	// KeyGrants returns the current Grants of the key with k's Name, Created and Expires. They are "" if the key is gone, and revoked then
+	// says whether it was revoked or has expired.
+	KeyGrants(ctx context.Context, k account.Key) (grants string, revoked bool, err error)
 }
 
 const (
@@ -75,16 +76,23 @@ func (f *File) Share(ctx context.Context, s Store, log *slog.Logger) {
 func (f *File) setShared(all []account.Key, log *slog.Logger) {
 	set := make(Set, 0, len(all))
 	for _, k := range all {
-		g, err := parseLine(k.Grants)
+		g, err := FromStore(&k)
 		if err != nil { // written by a newer release, perhaps
 			log.Error("ignoring an unparsable cluster API key", "key", k.Name, "err", err)
 			continue
 		}
-		g.Expires, g.used, g.clusterRef = k.Expires, new(atomic.Bool), clusterReference(&k)
-		if known := f.Current(g); known != nil && known.used != nil {
+
+		g.used = new(atomic.Bool)
+		if known := f.grantOf(g.clusterRef); known != nil {
 			g.used = known.used // not recorded in the store yet
 		}
+
 		set = append(set, g)
+		for _, former := range k.FormerSecrets {
+			if time.Now().Before(former.Ends) {
+				set = append(set, g.withSecret(former))
+			}
+		}
 	}
 	f.shared.Store(&set)
 	f.pending.Store(false)
@@ -115,11 +123,15 @@ func (f *File) NamesAccount(c ownership.Cliente) bool {
 // Line returns the grant as a line of a keys file.
 func (g *Grant) Line() string { return Set{g}.String() }
 
-// ParseLine parses a line of a keys file. The hash in the grant can't be turned back into the key.
-func ParseLine(line string) (*Grant, error) {
-	g, err := parseLine(line)
+// FromStore returns the grant of a key of the cluster, for its newest secret.
+func FromStore(k *account.Key) (*Grant, error) {
+	g, err := parseLine(k.Grants)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
+
+	g.Expires = k.Expires
+	g.Default = k.Default
+	g.clusterRef = ReferenceTo(k)
 	return g, nil
 }

@@ -197,6 +197,7 @@ var exemptWrites = map[string]int{
 
 	// Any node may change this data, whoever owns the account.
 	"admin.AuditLog.PutAuditEntry":    2,
+	"admin.Keys.ChangeKey":            2,
 	"admin.Keys.DeleteKey":            1,
 	"admin.Keys.MarkKeysUsed":         1,
 	"admin.Keys.PutKey":               1,

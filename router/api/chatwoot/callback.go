@@ -197,5 +197,5 @@ func (c *callback) problem(ctx context.Context) (string, error) {
 	if !c.webhook.Enabled {
 		return "The bridge to WhatsApp is disabled", nil
 	}
-	return c.cfg.KeyProblem(ctx, &c.webhook.Chatwoot)
+	return c.cfg.KeyProblem(ctx, c.webhook)
 }

@@ -57,7 +57,7 @@ type Config struct {
 	Stores func() Stores
 	Outbox func() outbox.Stores
 	// KeyProblem returns why a bridge's API key no longer lets it send, or "".
-	KeyProblem func(ctx context.Context, bridge *account.Chatwoot) (string, error)
+	KeyProblem func(ctx context.Context, bridge *account.Webhook) (string, error)
 	// KeyName returns the name of the key that account.Chatwoot.APIKey refers to.
 	KeyName func(ref string) string
 	// ResumeBot has the account's owner end the pause of a chat, as a part of the request outer.

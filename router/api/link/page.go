@@ -62,7 +62,7 @@ func (h *handler) find(ctx context.Context, hash string) (t account.LinkToken, s
 	if t, state, found, err = store.Find(ctx, hash); !found {
 		return t, state, false, err
 	}
-	revoked, err := h.cfg.Keys.IsRevoked(ctx, revocations, t.APIKey)
+	revoked, err := h.cfg.Keys.IsRevoked(ctx, revocations, t.APIKey, t.Cliente, keys.Control)
 	return t, state, !revoked, err
 }
 

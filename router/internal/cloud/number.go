@@ -186,8 +186,8 @@ func (h *Handler) Token(_ context.Context, req *call.Request) call.Response {
 	t := token{App: appID, Name: appName, Valid: true, Scopes: []string{"whatsapp_business_management", "whatsapp_business_messaging"}}
 	if requested := req.Arg("input_token"); requested != "" && req.Grant != nil && cloudapi.AppSecret(requested) != req.AppSecret {
 		t.Valid, t.Scopes = false, []string{}
-	} else if req.Grant != nil && !req.Grant.Expires.IsZero() {
-		t.Expires = req.Grant.Expires.Unix()
+	} else if req.Grant != nil && !req.Grant.ValidUntil().IsZero() {
+		t.Expires = req.Grant.ValidUntil().Unix()
 	}
 	return call.JSON(http.StatusOK, struct {
 		Data token `json:"data"`

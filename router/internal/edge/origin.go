@@ -70,7 +70,7 @@ const (
 	corsHeaders = "Authorization, Content-Type, Idempotency-Key, Prefer, X-API-Key, X-Cliente-Id, X-Request-Id, Last-Event-ID, " +
 		"Mcp-Protocol-Version, Mcp-Method, Mcp-Name, Mcp-Session-Id"
 	corsExposed = "Content-Disposition, Idempotent-Replayed, Retry-After, X-Request-Id, X-Session-Owner, X-Session-Epoch, " +
-		"X-Session-Error, X-Ignored-Fields"
+		"X-Session-Error, X-Ignored-Fields, X-Will-Fail"
 	corsSeconds = "600" // how long a browser may cache a preflight response
 )
 

@@ -16,6 +16,7 @@ import (
 	"session-manager/router/call"
 	"session-manager/router/internal/accesslog"
 	"session-manager/router/internal/cloud"
+	"session-manager/router/keys"
 )
 
 // serve is the fasthttp handler of both ports.
@@ -96,6 +97,9 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 	s.addCallerInfo(ctx, req, h)
 	h.isPrivate = true
 	if req.Grant != nil {
+		if !isAllowed(req) { // the key may have just been widened
+			req.Grant = cmp.Or(s.cfg.Keys.Lookup(baseCtx, h.presentedKey()), req.Grant)
+		}
 		if resp, ok := s.authorize(ctx, req); !ok {
 			return resp
 		}
@@ -227,8 +231,10 @@ func (s *Server) parameters(ctx *fasthttp.RequestCtx, req *call.Request, h *head
 // and forwarded as if it had named that account.
 func (s *Server) impliedAccount(req *call.Request) ownership.Cliente {
 	switch g := req.Grant; {
-	case g != nil && !g.All && len(g.Clientes) == 1:
-		return g.Clientes[0]
+	case g != nil && len(g.Clientes) != 1 && (req.Action.Flags&call.OwnAccounts != 0 || req.Action.Scope == keys.Operator):
+		return 0 // a default would hide the key's other accounts
+	case g.DefaultAccount() != 0:
+		return g.DefaultAccount()
 	case req.Action.Account == call.ByHeader || req.Action.Flags&(call.Streaming|call.Nests) != 0:
 		return s.cfg.DefaultCliente
 	}

@@ -2,6 +2,7 @@ package edge
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"io"
 	"net"
@@ -29,6 +30,9 @@ func (s *Server) write(ctx *fasthttp.RequestCtx, req *call.Request, h *headers, 
 		to.Set(fasthttp.HeaderWWWAuthenticate, "Bearer")
 	case fasthttp.StatusMethodNotAllowed:
 		to.Set(fasthttp.HeaderAllow, resp.Allow)
+	}
+	if resp.WillFail != "" {
+		to.Set("X-Will-Fail", resp.WillFail)
 	}
 	if resp.Encoding != "" {
 		to.Set(fasthttp.HeaderContentEncoding, resp.Encoding)
@@ -80,7 +84,7 @@ func (s *Server) stream(ctx *fasthttp.RequestCtx, req *call.Request, source sse.
 		}
 		credential := sse.Credential{Key: req.KeyName(), Valid: func() bool { return s.streamAllowed(req) && !s.cfg.EndsStream(req) }}
 		if req.Grant != nil {
-			credential.Expires = req.Grant.Expires
+			credential.Expires = func() time.Time { return cmp.Or(s.cfg.Keys.Current(req.Grant), req.Grant).ValidUntil() }
 		}
 		s.cfg.Receivers.Serve(ctx.Conn(), text, credential, source)
 	})

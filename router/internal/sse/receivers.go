@@ -32,9 +32,9 @@ type Receivers struct {
 
 // Credential is the API key that authorizes a stream.
 type Credential struct {
-	Key     string      // name of the key; "": no key is required
-	Expires time.Time   // expiry of the key; zero: never
-	Valid   func() bool // reports whether the key still allows the stream
+	Key     string           // name of the key; "": no key is required
+	Expires func() time.Time // returns when the presented secret ends, which a rotation changes; nil or zero: never
+	Valid   func() bool      // reports whether the key still allows the stream
 }
 
 // NewReceivers returns an empty set. onPanic is called with the value of a panic, which ends only the stream concerned.
@@ -48,8 +48,9 @@ type receiver struct {
 	credential Credential
 	end        context.CancelFunc
 
-	mu      sync.Mutex // guards stopped and the order of write deadlines
+	mu      sync.Mutex // guards the fields below and the order of write deadlines
 	stopped bool
+	expiry  *time.Timer // nil if the secret has no end
 }
 
 // Serve takes over a connection and returns immediately. It writes the response header and then the source's stream,
@@ -62,23 +63,16 @@ func (r *Receivers) Serve(conn net.Conn, head []byte, credential Credential, sou
 		_ = conn.Close()
 		return
 	}
-	if !credential.Valid() { // the key was revoked before Recheck could see this stream
-		to.stop()
-	}
+	to.check()  // the key may have changed before Recheck could see this stream
 	go func() { // ends when the connection closes
 		defer r.work.Done()
 		to.listen()
 	}()
-	stopTimer := func() bool { return true }
-	if !credential.Expires.IsZero() {
-		stopTimer = time.AfterFunc(time.Until(credential.Expires), to.stop).Stop
-	}
 	go func() {
 		defer r.work.Done()
 		defer r.remove(to)
 		defer conn.Close()
-		defer end()
-		defer stopTimer()
+		defer to.stop()
 		defer func() {
 			if p := recover(); p != nil {
 				r.onPanic(p)
@@ -128,9 +122,7 @@ func (r *Receivers) Len() int {
 // Recheck ends the streams whose keys no longer allow them.
 func (r *Receivers) Recheck() {
 	for _, to := range r.all() {
-		if !to.credential.Valid() {
-			to.stop()
-		}
+		to.check()
 	}
 }
 
@@ -151,6 +143,30 @@ func (r *Receivers) Close() {
 	r.work.Wait()
 }
 
+// check ends the stream if its key no longer allows it, and otherwise schedules its end.
+func (c *receiver) check() {
+	c.scheduleEnd() // first, because Expires doesn't know a secret that has just ended
+	if !c.credential.Valid() {
+		c.stop()
+	}
+}
+
+func (c *receiver) scheduleEnd() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.stopped || c.credential.Expires == nil {
+		return
+	}
+
+	switch ends := c.credential.Expires(); {
+	case ends.IsZero():
+	case c.expiry == nil:
+		c.expiry = time.AfterFunc(time.Until(ends), c.stop)
+	default:
+		c.expiry.Reset(time.Until(ends))
+	}
+}
+
 // listen detects that the client has disconnected. It discards incoming data.
 func (c *receiver) listen() {
 	var b [64]byte
@@ -169,6 +185,9 @@ func (c *receiver) stop() {
 	if !c.stopped {
 		c.stopped = true
 		_ = c.conn.SetWriteDeadline(time.Now().Add(finalWriteTimeout)) // if this fails, so does the write
+	}
+	if c.expiry != nil {
+		c.expiry.Stop()
 	}
 	c.end()
 }

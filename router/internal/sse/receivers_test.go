@@ -70,7 +70,7 @@ func TestStreamsEndWithTheirKeys(t *testing.T) {
 		defer here.Close()
 		go func() { _, _ = io.Copy(io.Discard, here) }()
 		start := time.Now()
-		r.Serve(there, nil, Credential{Key: "shop", Expires: start.Add(time.Minute), Valid: always}, tick)
+		r.Serve(there, nil, Credential{Key: "shop", Expires: func() time.Time { return start.Add(time.Minute) }, Valid: always}, tick)
 		if r.CountFor("shop") != 1 || r.CountFor("other") != 0 {
 			t.Errorf("%d streams of the key, %d of another", r.CountFor("shop"), r.CountFor("other"))
 		}

@@ -62,10 +62,12 @@ func (a *app) outboxesWithLostKey(ctx context.Context) (accounts []ownership.Cli
 	}
 
 	for key, users := range byKey {
-		if revoked, err := a.apiKeys.IsRevoked(ctx, a.store.Keys, key); err != nil {
-			return nil, err
-		} else if revoked {
-			accounts = append(accounts, users...)
+		for _, c := range users {
+			if revoked, err := a.isItemKeyRevoked(ctx, key, c); err != nil {
+				return nil, err
+			} else if revoked {
+				accounts = append(accounts, c)
+			}
 		}
 	}
 	return accounts, nil
@@ -78,7 +80,7 @@ func (a *app) bridgesWithLostKey(ctx context.Context) (accounts []ownership.Clie
 	}
 
 	for _, w := range bridges {
-		if problem, err := a.apiKeys.BridgeProblem(ctx, a.store.Keys, &w.Chatwoot); err != nil {
+		if problem, err := a.apiKeys.BridgeProblem(ctx, a.store.Keys, &w); err != nil {
 			return nil, err
 		} else if problem != "" {
 			accounts = append(accounts, ownership.Cliente(w.Cliente))

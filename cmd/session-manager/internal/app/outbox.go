@@ -11,16 +11,14 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/store/device"
 	"session-manager/router/api"
+	"session-manager/router/keys"
 )
 
 // buildOutbox builds the scheduler that sends the outbox items of this node's accounts, and the reader of their results.
 func (a *app) buildOutbox() {
 	a.outbox = outbox.New(outbox.Config{
 		Store: a.store.Outbox, Describe: api.DescribeSendError, ParseChat: address.Parse, LastDirectSend: a.engine.LastDirectSend,
-		IsRevoked: func(ctx context.Context, key string) (bool, error) {
-			return a.apiKeys.IsRevoked(ctx, a.store.Keys, key)
-		},
-		IsWithdrawn: a.bridge.IsWithdrawn, TenantOf: a.apiKeys.TenantOf, Metrics: a.registry, Log: a.opts.Log,
+		IsRevoked: a.isItemKeyRevoked, IsWithdrawn: a.bridge.IsWithdrawn, TenantOf: a.apiKeys.TenantOf, Metrics: a.registry, Log: a.opts.Log,
 	})
 	a.batches = &batches.Reader{
 		Outbox: a.store.Outbox, Log: a.eventSource(), OptOuts: a.store.OptOuts, Settings: a.store.Settings, ParseChat: address.Parse,
@@ -28,6 +26,10 @@ func (a *app) buildOutbox() {
 			return device.ReadGap(ctx, a.store.DB, c)
 		},
 	}
+}
+
+func (a *app) isItemKeyRevoked(ctx context.Context, key string, c ownership.Cliente) (bool, error) {
+	return a.apiKeys.IsRevoked(ctx, a.store.Keys, key, c, keys.Send)
 }
 
 // withBacklog returns accounts that are unpaired or stopped, but need an owner to deliver events or to expire outbox items. It reads the

@@ -1,4 +1,5 @@
 // The API keys that still name a deleted account.
+import {lossesOf, pathOf} from "../keys/losses.js";
 import {nullOn, request} from "../lib/api.js";
 import {t} from "../lib/i18n.js";
 import {confirm} from "../lib/ui.js";
@@ -17,11 +18,11 @@ export async function offerToRevokeKeys(cliente) {
 }
 
 /** @param {import("#api").ApiKey} key @param {string} id */
-function offerToRevoke({name, clientes}, id) {
+async function offerToRevoke({name, clientes}, id) {
   return confirm({
     title: t("Revoke {name} too?", {name}), action: t("Revoke key"), dismiss: t("Keep key"),
-    text: [t("This API key would also work for the next account with the ID {id}.", {id}),
-      clientes === id ? "" : t("Revoking it also ends its access to other accounts.")].join(" "),
-    run: () => request("DELETE", `keys/${encodeURIComponent(name)}`).catch(nullOn(404)),
+    text: [t("This API key would also work for the next account with the ID {id}.", {id}), " ",
+      clientes === id ? "" : t("Revoking it also ends its access to other accounts."), await lossesOf(name)],
+    run: () => request("DELETE", pathOf(name)).catch(nullOn(404)),
   });
 }

@@ -50,6 +50,8 @@ const actions = Object.entries({
   "COMMAND end-rollback": t("Used a feature that prevents a rollback"),
   "COMMAND resume": t("Ended the hold"),
   "POST /keys/*": t("Created an API key"),
+  "PATCH /keys/*": t("Changed an API key"),
+  "POST /keys/*/rotate-secret": t("Rotated an API key's secret"),
   "DELETE /keys/*": t("Revoked an API key"),
   "PUT /owners/*/target": t("Pinned an account to a node"),
   "DELETE /owners/*/target": t("Unpinned an account"),

@@ -1,4 +1,5 @@
 export default {
+  "Changed an API key": "Cambió una clave de API",
   "Ended the hold": "Finalizó la espera",
   "Restored a backup": "Restauró una copia de seguridad",
   "Restored a backup on hold": "Restauró una copia de seguridad en espera",
@@ -64,6 +65,7 @@ export default {
   "Revoked an API key": "Revocó una clave de API",
   "Revoked the linking URLs": "Revocó las URL de vinculación",
   "Rotated a webhook's secret": "Rotó el secreto de un webhook",
+  "Rotated an API key's secret": "Rotó el secreto de una clave de API",
   "Started the account": "Inició la cuenta",
   "Stopped the account": "Detuvo la cuenta",
   "Submitted a passkey": "Envió una llave de acceso",

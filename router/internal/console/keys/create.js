@@ -3,7 +3,7 @@ import {hasStatus, request} from "../lib/api.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {Button, Checkbox, Dialog, Field, Form, Notice, Secret} from "../lib/ui.js";
-import {scopes} from "./scopes.js";
+import {AccessFields, accessOf} from "./access.js";
 
 /** @typedef {import("#api").ApiKey} Key */
 
@@ -11,16 +11,12 @@ const lifetimeDays = [1, 7, 30, 90, 365];
 
 /** bodyOf returns the body of POST /keys, or throws an error that says what to correct. @param {FormData} data */
 function bodyOf(data) {
-  const ids = String(data.get("clientes") ?? "*").split(/[\s,]+/).filter(Boolean), days = Number(data.get("days"));
-  if (data.has("clientes") && (!ids.length || ids.some(id => !/^[1-9]\d*$/.test(id)))) {
-    throw new Error(t("Enter account IDs separated by commas, such as 51, 52."));
-  }
+  const days = Number(data.get("days"));
   // Phone numbers may contain spaces, so spaces don't separate chats.
   const chats = data.has("chats") ? String(data.get("chats")).split(/[,\n]/).map(chat => chat.trim()).filter(Boolean) : undefined;
   if (chats?.length === 0) throw new Error(t("Enter at least one chat."));
-  if (!data.has("scopes")) throw new Error(t("Select at least one scope."));
   return {
-    name: data.get("name"), clientes: [...new Set(ids)].join(","), scopes: data.getAll("scopes").join(","), chats,
+    name: data.get("name"), ...accessOf(data), chats,
     expires_at: days ? new Date(Date.now() + days * 86_400_000).toISOString() : undefined,
   };
 }
@@ -28,11 +24,7 @@ function bodyOf(data) {
 /** @param {{onCreated: () => void, onClose: () => void}} props */
 export function CreateKey({onCreated, onClose}) {
   const [created, setCreated] = useState(/** @type {Key | null} */ (null));
-  const [coversAll, setCoversAll] = useState(false);
   const [isChatLimited, setChatLimited] = useState(false);
-
-  /** @param {string} scope */
-  const isAvailable = scope => isChatLimited ? scope === "read" || scope === "send" : scope !== "operator" || coversAll;
 
   /** @param {FormData} data */
   async function create(data) {
@@ -51,32 +43,19 @@ export function CreateKey({onCreated, onClose}) {
       <${Field} label=${t("Name")} hint=${t("Letters, digits, dots, dashes and underscores. The audit log shows this name.")}>
         <input id="key-name" name="name" required maxlength="64" pattern=${"[A-Za-z0-9._\\-]+"} autocomplete="off" autocapitalize="off" />
       <//>
-      <fieldset class="stack tight">
-        <legend>${t("Accounts")}</legend>
-        <${Checkbox} type="radio" name="covers" label=${t("Specific accounts")} checked=${!coversAll}
-          onChange=${() => setCoversAll(false)} />
-        <div class="keys-ids" hidden=${coversAll}>
-          <input id="key-accounts" name="clientes" required disabled=${coversAll} autocomplete="off" aria-label=${t("Account IDs")}
-            placeholder=${t("Account IDs, such as 51, 52")} />
-        </div>
-        <${Checkbox} type="radio" name="covers" id="key-all" label=${t("All accounts, including future ones")} checked=${coversAll}
-          onChange=${() => setCoversAll(true)} />
-      </fieldset>
-      <fieldset class="stack tight">
-        <legend>${t("Chats")}</legend>
-        <${Checkbox} id="key-limited" label=${t("Limit the key to specific chats")} checked=${isChatLimited}
-          hint=${t("The key can only read and send, and only in these chats.")} onChange=${() => setChatLimited(!isChatLimited)} />
-        <div class="keys-ids" hidden=${!isChatLimited}>
-          <${Field} label=${t("Phone numbers or JIDs")} hint=${t("One per line. Include the country code. A group's JID ends in @g.us.")}>
-            <textarea id="key-chats" name="chats" rows="3" required disabled=${!isChatLimited} autocapitalize="off" spellcheck=${false} />
-          <//>
-        </div>
-      </fieldset>
-      <fieldset class="stack tight">
-        <legend>${t("Scopes")}</legend>
-        ${scopes.map(({name, description}) => html`<${Checkbox} key=${name} name="scopes" value=${name} label=${name} hint=${description}
-          defaultChecked=${name === "read" || name === "send"} disabled=${!isAvailable(name)} />`)}
-      </fieldset>
+      <${AccessFields} initial=${{clientes: "", scopes: "read,send"}} isChatLimited=${isChatLimited}>
+        <fieldset class="stack tight">
+          <legend>${t("Chats")}</legend>
+          <${Checkbox} id="key-limited" label=${t("Limit the key to specific chats")} checked=${isChatLimited}
+            hint=${t("The key can only read and send, and only in these chats.")} onChange=${() => setChatLimited(!isChatLimited)} />
+          <div class="keys-ids" hidden=${!isChatLimited}>
+            <${Field} label=${t("Phone numbers or JIDs")} hint=${t("One per line. Include the country code. A group's JID ends in @g.us.")}>
+              <textarea id="key-chats" name="chats" rows="3" required disabled=${!isChatLimited} autocapitalize="off"
+                spellcheck=${false} />
+            <//>
+          </div>
+        </fieldset>
+      <//>
       <${Field} label=${t("Expires")}>
         <select id="key-days" name="days">
           <option value="0">${t("Never")}</option>
@@ -88,7 +67,7 @@ export function CreateKey({onCreated, onClose}) {
 }
 
 /** @param {{of: Key, onDone: () => void}} props */
-function Secrets({of: key, onDone}) {
+export function Secrets({of: key, onDone}) {
   return html`<div class="form">
     <${Secret} id="new-key" label=${key.name} value=${key.key} />
     <details>

@@ -8,6 +8,8 @@ export default {
   "Accounts": "Cuentas",
   "Actions": "Acciones",
   "Actions for {name}": "Acciones para {name}",
+  "After a rotation, messages that someone else has queued with it are still sent.":
+    "Tras una rotación, los mensajes que otra persona haya puesto en cola con ella se envían igual.",
   "All accounts": "Todas las cuentas",
   "All accounts, including future ones": "Todas las cuentas, incluidas las futuras",
   "Anyone who can reach it has full access. Keys apply only to nodes that run with --api-keys-file.":
@@ -15,19 +17,31 @@ export default {
   "App secret": "Secreto de la app",
   "App secret for the Cloud API": "Secreto de la app para la Cloud API",
   "Chats": "Chats",
+  "Chatwoot bridges that will stop sending: {n}": "Puentes de Chatwoot que dejarán de enviar: {n}",
   "Create API key": "Crear clave de API",
   "Create key": "Crear clave",
   "Created|key": "Creada",
+  "Default account": "Cuenta predeterminada",
+  "Default: {id}": "Predeterminada: {id}",
   "Done": "Listo",
+  "Edit key": "Editar clave",
+  "Edit {name}": "Editar {name}",
   "Enter account IDs separated by commas, such as 51, 52.": "Escribe los ID de las cuentas separados por comas, como 51, 52.",
   "Enter at least one chat.": "Escribe al menos un chat.",
   "Expires": "Vence",
   "Give each application its own key, with only the access that it needs.":
     "Dale a cada aplicación su propia clave, solo con el acceso que necesita.",
+  "If the key has leaked, revoke it instead.": "Si la clave se filtró, revócala en lugar de rotarla.",
+  "If you remove an account, its webhooks keep running. Delete those that it no longer needs.":
+    "Si quitas una cuenta, sus webhooks siguen funcionando. Elimina los que ya no necesite.",
+  "Immediately": "De inmediato",
   "In 1 day": "En 1 día",
+  "In 1 hour": "En 1 hora",
   "In {n} days": "En {n} días",
   "It signs the webhooks that this key creates through the Cloud API routes. It won't be shown again.":
     "Firma los webhooks que esta clave crea con las rutas de la Cloud API. No se volverá a mostrar.",
+  "Its app secret changes too, but a registered Cloud API callback keeps the old one.":
+    "Su secreto de la app también cambia, pero un callback ya registrado de la Cloud API conserva el anterior.",
   "Keys in a node's --api-keys-file aren't listed. To revoke one, remove it from the file.":
     "Las claves del --api-keys-file de un nodo no aparecen aquí. Para revocar una, quítala del archivo.",
   "Last used": "Último uso",
@@ -35,29 +49,45 @@ export default {
     "Letras, dígitos, puntos, guiones y guiones bajos. El registro de auditoría muestra este nombre.",
   "Limit the key to specific chats": "Limitar la clave a chats específicos",
   "Link, stop and delete accounts, and change their settings.": "Vincular, detener y eliminar cuentas, y cambiar su configuración.",
+  "Linking URLs that will stop working: {n}": "Enlaces de vinculación que dejarán de funcionar: {n}",
   "Manage keys and the cluster, and read the audit log. Requires all accounts.":
     "Administrar las claves y el clúster, y leer el registro de auditoría. Requiere todas las cuentas.",
   "Manage webhooks.": "Administrar webhooks.",
   "Name": "Nombre",
   "Never": "Nunca",
+  "New secret": "Nuevo secreto",
   "No API keys yet": "Todavía no hay claves de API",
+  "Old secret ends:": "El secreto anterior vence:",
   "One per line. Include the country code. A group's JID ends in @g.us.":
     "Uno por línea. Incluye el código de país. El JID de un grupo termina en @g.us.",
   "Only 1 chat": "Solo 1 chat",
   "Only {n} chats": "Solo {n} chats",
   "Phone numbers or JIDs": "Números de teléfono o JID",
+  "Queued messages that will fail: {n}": "Mensajes en cola que fallarán: {n}",
   "Read Prometheus metrics.": "Leer las métricas de Prometheus.",
   "Read accounts, chats, events and QR codes.": "Leer cuentas, chats, eventos y códigos QR.",
-  "Requests with this key will fail immediately, as will its queued outbox items and its links. You can't undo this.":
-    "Las solicitudes con esta clave fallarán de inmediato, igual que sus mensajes en cola y sus enlaces. No se puede deshacer.",
+  "Reduce access": "Reducir acceso",
+  "Reduce the access of {name}?": "¿Reducir el acceso de {name}?",
+  "Requests with this key will fail immediately. Its webhooks keep running. You can't undo this.":
+    "Las solicitudes con esta clave fallarán de inmediato. Sus webhooks siguen funcionando. No se puede deshacer.",
+  "Requests without X-Cliente-Id use this account.": "Las solicitudes sin X-Cliente-Id usan esta cuenta.",
   "Revoke key": "Revocar clave",
   "Revoke {name}?": "¿Revocar {name}?",
   "Revoked {name}": "Se revocó {name}",
+  "Rotate secret": "Rotar el secreto",
+  "Rotate the secret of {name}?": "¿Rotar el secreto de {name}?",
+  "Save key": "Guardar clave",
+  "Saved {name}": "Se guardó {name}",
   "Scopes": "Permisos",
   "Select at least one scope.": "Elige al menos un permiso.",
   "Send messages, and manage the outbox and groups.": "Enviar mensajes, y administrar la bandeja de salida y los grupos.",
   "Specific accounts": "Cuentas específicas",
   "The key can only read and send, and only in these chats.": "La clave solo puede leer y enviar, y solo en estos chats.",
+  "The key keeps its queued messages, Chatwoot bridges and linking URLs.":
+    "La clave conserva sus mensajes en cola, sus puentes de Chatwoot y sus enlaces de vinculación.",
+  "The key's queued messages, Chatwoot bridges and linking URLs couldn't be counted, and may fail.":
+    "No se pudieron contar los mensajes en cola, los puentes de Chatwoot ni los enlaces de vinculación de la clave, y podrían fallar.",
+  "The old secret stops working": "El secreto anterior deja de funcionar",
   "This address doesn't require an API key.": "Esta dirección no exige una clave de API.",
   "This node doesn't require API keys, so the key has no effect yet.":
     "Este nodo no exige claves de API, así que la clave aún no tiene efecto.",
