@@ -81,7 +81,7 @@ func withWarning(resp call.Response, warning string) call.Response {
 func (h *Handler) deleteAndCheckKeys(ctx context.Context, req *call.Request) call.Response {
 	resp := h.deleteIfExists(ctx, req)
 	isDeleted := resp.Status == http.StatusNoContent
-	hasKeys := h.Keys.NamesAccount(req.Cliente)
+	hasKeys := h.Keys.NamesAccount(ctx, req.Cliente)
 	if isDeleted && hasKeys {
 		return withWarning(resp, keysNotRevoked)
 	}

@@ -46,14 +46,24 @@ func (l *lookups) end() {
 
 // Lookup waits for the next read of the store and checks the key again. It returns nil if the key is still unknown.
 func (f *File) Lookup(ctx context.Context, key []byte) *Grant {
-	f.lookups.mu.Lock()
-	next := f.lookups.next
-	f.lookups.mu.Unlock()
-	if next == nil || !bytes.HasPrefix(key, []byte(prefix)) {
+	if !bytes.HasPrefix(key, []byte(prefix)) {
 		return nil
 	}
+	f.lookups.await(ctx)
+	return f.Check(key)
+}
+
+// await requests a read, and waits up to lookupTimeout for its end.
+func (l *lookups) await(ctx context.Context) {
+	l.mu.Lock()
+	next := l.next
+	l.mu.Unlock()
+	if next == nil {
+		return
+	}
+
 	select {
-	case f.lookups.requested <- struct{}{}:
+	case l.requested <- struct{}{}:
 	default: // a read is already requested
 	}
 	limit := time.NewTimer(lookupTimeout)
@@ -63,5 +73,4 @@ func (f *File) Lookup(ctx context.Context, key []byte) *Grant {
 	case <-limit.C:
 	case <-ctx.Done():
 	}
-	return f.Check(key)
 }

@@ -115,9 +115,14 @@ func (f *File) usedKeys() (names []string) {
 func (f *File) Has(name string) bool { return f.set.Load().find(name) >= 0 }
 
 // NamesAccount reports whether a valid key lists the account. Keys for all accounts don't count. f may be nil.
-func (f *File) NamesAccount(c ownership.Cliente) bool {
+func (f *File) NamesAccount(ctx context.Context, c ownership.Cliente) bool {
+	if f == nil {
+		return false
+	}
+
+	f.lookups.await(ctx) // operators revoke a tenant's key just before they delete the account
 	names := func(g *Grant) bool { return !g.All && g.Allows(c) && !g.expired() }
-	return f != nil && (slices.ContainsFunc(*f.set.Load(), names) || slices.ContainsFunc(*f.shared.Load(), names))
+	return slices.ContainsFunc(*f.set.Load(), names) || slices.ContainsFunc(*f.shared.Load(), names)
 }
 
 // Line returns the grant as a line of a keys file.
