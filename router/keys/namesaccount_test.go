@@ -12,7 +12,7 @@ func TestKeysInTheDatabaseNameAccounts(t *testing.T) {
 	f.shared.Store(&Set{{Name: "shop", Clientes: []ownership.Cliente{51}}})
 
 	for c, want := range map[ownership.Cliente]bool{51: true, 52: false} {
-		if got := f.NamesAccount(c); got != want {
+		if got := f.NamesAccount(t.Context(), c); got != want {
 			t.Errorf("account %s: got %v, want %v", c, got, want)
 		}
 	}

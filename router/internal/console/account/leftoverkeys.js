@@ -7,14 +7,17 @@ import {confirm} from "../lib/ui.js";
 /** offerToRevokeKeys asks about each key separately, because some may also serve other accounts. @param {string} cliente */
 export async function offerToRevokeKeys(cliente) {
   let cursor = "";
+  let hasRevoked = false;
   do {
     /** @type {{keys: import("#api").ApiKey[], next_cursor: string | null}} */
     const page = await request("GET", "keys", {query: {limit: 200, cursor}});
     for (const key of page.keys) {
-      if (key.clientes.split(",").includes(cliente)) await offerToRevoke(key, cliente);
+      if (key.clientes.split(",").includes(cliente) && await offerToRevoke(key, cliente)) hasRevoked = true;
     }
     cursor = page.next_cursor ?? "";
   } while (cursor);
+
+  if (hasRevoked) await request("DELETE", "session", {cliente}).catch(nullOn(404)); // the plan stays while a key lists the ID
 }
 
 /** @param {import("#api").ApiKey} key @param {string} id */
