@@ -7743,9 +7743,13 @@ components:
         disabled: {type: boolean, description: Whether a 410 has disabled the webhook.}
         dead: {type: integer, description: "The number of dead letters, capped at 10,000."}
         retrying: {type: integer, description: "The number of events that have failed more than once and are retried, capped at 10,000."}
-        expired: {type: integer, description: "How many events the retention has deleted before their delivery, in total."}
+        expired: {type: integer, description: "How many undelivered events were deleted, by the retention or with their account."}
         last_expired_at: {type: string, format: date-time, description: When an event last expired. Absent if none has.}
         last_failure: {$ref: "#/components/schemas/WebhookFailure"}
+        held_clientes:
+          type: array
+          description: The accounts whose events are queued because they got a 410. Absent if there are none.
+          items: {type: integer, format: int64}
     MissingNode:
       type: object
       description: A node that left the cluster without shutting down cleanly.
@@ -9913,12 +9917,17 @@ components:
           description: When the endpoint started failing. `null` while it is healthy.
           oneOf: [{type: string, format: date-time}, {type: "null"}]
         last_answer: {type: [string, "null"], description: "The latest delivery error. `null` while the endpoint is healthy."}
+        suspended: {type: boolean, description: "`true` while events are queued because the account is suspended. Otherwise absent."}
         waiting: {type: integer, description: "The number of queued events. Above 10,000, it is an estimate."}
         dead: {type: integer, description: "The number of dead letters, capped at 10,000."}
         retrying: {type: integer, description: "The number of events that have failed more than once and are retried, capped at 10,000."}
-        expired: {type: integer, description: "How many events the retention has deleted before their delivery, in total."}
+        expired: {type: integer, description: "How many undelivered events were deleted, by the retention or with their account."}
         last_expired_at: {type: string, format: date-time, description: When an event last expired. Absent if none has.}
         last_failure: {$ref: "#/components/schemas/WebhookFailure"}
+        held_clientes:
+          type: array
+          description: The accounts whose events are queued because they got a 410. Absent if there are none.
+          items: {type: integer, format: int64}
         secret: {type: string, description: The signing secret. It is returned only when it is created or rotated.}
         former_secret_ends: {type: string, format: date-time, description: When the previous secret stops being used after a rotation.}
     WebhookHeadersInput:
@@ -10519,6 +10528,7 @@ components:
         isn't known if the account's node was killed, so it counts from when another node takes over.
 
         An unlinked account whose QR code expires returns to `DISCONNECTED_LOGOUT` without an event, so that each unlink is reported once.
+        A deleted account's last status is `DISCONNECTED_LOGOUT`, with the reason `ACCOUNT_DELETED`.
       allOf:
         - {$ref: "#/components/schemas/EventEnvelope"}
         - type: object

@@ -1,6 +1,7 @@
 package account
 
 import (
+	"context"
 	"time"
 
 	"session-manager/node/address"
@@ -97,7 +98,11 @@ type (
 	// device linked.
 	Logout struct{ Confirmed bool }
 	// Delete logs the account out and schedules the deletion of all its stored data.
-	Delete struct{ Confirmed bool }
+	Delete struct {
+		Flush func(context.Context) // waits for the delivery of the account's last events; may be nil
+
+		Confirmed bool
+	}
 	// ReloadSettings makes the session read its settings from the store again.
 	ReloadSettings struct{}
 	// Reupload asks the account's phone to upload a file that WhatsApp's media hosts no longer have at Path. It fails

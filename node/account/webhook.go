@@ -3,6 +3,7 @@ package account
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"session-manager/node/codes"
@@ -36,7 +37,7 @@ type Webhook struct {
 	Paused                bool      `json:"paused"` // events are queued instead of delivered
 	Reason                string    `json:"reason"` // why the webhook was disabled automatically
 	CreatedAt             time.Time `json:"created_at"`
-	RedrivenAt            time.Time `json:"redriven_at"` // when a redrive of its dead letters was last requested
+	RedrivenAt            time.Time `json:"redriven_at"` // when a retry of its dead letters or held accounts was last requested
 	// Timeout is the request timeout in seconds. Zero selects the node's limit.
 	Timeout int `json:"timeout,omitempty"`
 
@@ -51,6 +52,7 @@ type Webhook struct {
 	FailingSince time.Time `json:"-"` // zero if the endpoint accepted the last event
 	LastError    string    `json:"-"` // why delivery is failing
 	Waiting      int       `json:"-"` // undelivered events; an estimate above 10,000
+	Suspended    bool      `json:"-"` // the webhook's account is suspended, so events are queued as in a pause
 	Undelivered  `json:"-"`
 
 	// Damaged means that the stored configuration can't be read. The webhook is then disabled, and Reason has the cause.
@@ -62,9 +64,22 @@ type Undelivered struct {
 	Retrying    int             // deliveries that have failed more than once and are still retried, capped at 10,000
 	Dead        int             // dead letters, capped at 10,000
 	LastFailure DeliveryFailure // the latest of those; zero if there are none
+	Held        HeldAccounts
 
-	Expired   int64     // events that the retention has deleted before their delivery
+	Expired   int64     // events that were deleted before their delivery, by the retention or with their account
 	ExpiredAt time.Time // when that last happened
+}
+
+// HeldAccounts lists the accounts whose events a webhook for all accounts holds back, because its endpoint has responded to them with 410.
+type HeldAccounts struct {
+	Accounts []int64 // in ascending order
+	InARow   bool    // the endpoint has accepted no event since the latest hold began
+}
+
+// Has reports whether an account is held.
+func (h HeldAccounts) Has(cliente int64) bool {
+	_, found := slices.BinarySearch(h.Accounts, cliente)
+	return found
 }
 
 // DeliveryFailure says which kind of event has failed for which account, and why.

@@ -308,6 +308,7 @@ var (
 	TooManyLogins      = add("TOO_MANY_LOGINS", 0, "", "The account reconnected too often, so the next attempt is delayed")
 	ClientOutdated     = add("CLIENT_OUTDATED", 0, "", "WhatsApp rejected this client version; see `--whatsapp-version`")
 	LoggedOut          = add("LOGGED_OUT", 0, "", "The device was unlinked, from the phone or by a logout")
+	AccountDeleted     = add("ACCOUNT_DELETED", 0, "", "The account was deleted; only its last `session.status` event has this code")
 	Banned             = add("BANNED", 0, "", "WhatsApp has banned the account")
 	PairingFailed      = add("PAIRING_FAILED", 0, "", "The phone or WhatsApp rejected the link")
 	PairingInterrupted = add("PAIRING_INTERRUPTED", 0, "", "Linking was interrupted; start again")

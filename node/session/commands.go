@@ -150,7 +150,7 @@ var coreHandlers = []handler{
 		return err
 	}),
 	on(plain, func(ctx context.Context, s *Session, c *account.Delete) (err error) {
-		c.Confirmed, err = s.operator.Delete(ctx)
+		c.Confirmed, err = s.operator.Delete(ctx, c.Flush)
 		return err
 	}),
 	on(plain, func(ctx context.Context, s *Session, _ *account.ReloadSettings) error {

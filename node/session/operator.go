@@ -262,7 +262,7 @@ const codeLoggedOut = "401"
 // Delete logs the account out if possible, and ends the session. Whichever node owns the account afterwards deletes its
 // data. confirmed is false if WhatsApp may still consider the device linked. ErrStoreUnavailable means that nothing was
 // done, and context.DeadlineExceeded means that the caller must repeat the command.
-func (o *operator) Delete(ctx context.Context) (confirmed bool, err error) {
+func (o *operator) Delete(ctx context.Context, flush func(context.Context)) (confirmed bool, err error) {
 	unlock, err := o.lockSettled(ctx)
 	if err != nil {
 		return false, err
@@ -282,14 +282,7 @@ func (o *operator) Delete(ctx context.Context) (confirmed bool, err error) {
 	for {
 		err := o.store.SetDesired(ctx, account.Deleted)
 		if err == nil {
-			// Stop publishing first: a write that the session's end cancels could still commit after the deletion.
-			published := make(chan struct{})
-			go func() { defer close(published); o.state.stopPublishing() }() // returns at the latest when the session ends
-			select {
-			case <-published:
-			case <-ctx.Done():
-			}
-			o.stop(account.ErrDeleted)
+			o.endDeleted(ctx, flush)
 			return confirmed, nil
 		}
 		if errors.Is(err, account.ErrStoreUnavailable) { // the write may have succeeded, so the account can't simply keep running
@@ -304,6 +297,28 @@ func (o *operator) Delete(ctx context.Context) (confirmed bool, err error) {
 			o.state.step(lifecycle.Halt{})
 		}
 		return false, err
+	}
+}
+
+// endDeleted ends the session of an account that is marked as deleted, once its receivers have had time to learn of that.
+func (o *operator) endDeleted(ctx context.Context, flush func(context.Context)) {
+	defer o.stop(account.ErrDeleted)
+
+	// Finish publishing first: a write that the session's end cancels could still commit after the deletion.
+	published := make(chan struct{})
+	go func() { // returns at the latest when the session ends
+		defer close(published)
+		o.state.stopPublishing()
+		o.state.step(lifecycle.Halt{}) // an attempt to reconnect would find the account deleted, and end the deliveries early
+		o.state.publishDeletion()
+	}()
+
+	select {
+	case <-published:
+		if flush != nil {
+			flush(ctx)
+		}
+	case <-ctx.Done():
 	}
 }
 

@@ -65,7 +65,7 @@ func TestOperatorCommandsNeedStore(t *testing.T) {
 	acct.unavailable = true
 	acct.mu.Unlock()
 	ctx := testContext(t)
-	_, deletion := s.operator.Delete(ctx)
+	_, deletion := s.operator.Delete(ctx, nil)
 	if err := errors.Join(s.operator.Halt(ctx), deletion); !errors.Is(err, account.ErrStoreUnavailable) {
 		t.Error(err)
 	}
@@ -101,7 +101,8 @@ func (fx *fixture) waitUnlinked() {
 func TestStoppedAccountConnectsToUnlink(t *testing.T) {
 	t.Parallel()
 	for name, leave := range map[string]func(*operator, context.Context) (bool, error){
-		"logout": (*operator).Logout, "delete": (*operator).Delete,
+		"logout": (*operator).Logout,
+		"delete": func(o *operator, ctx context.Context) (bool, error) { return o.Delete(ctx, nil) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -226,7 +227,7 @@ func TestOperatorCommandsAfterLostStoreResponse(t *testing.T) {
 	}
 	wantStored(account.Stopped)
 	failNextDesire()
-	if _, err := s.operator.Delete(ctx); err != nil { // Delete retries
+	if _, err := s.operator.Delete(ctx, nil); err != nil { // Delete retries
 		t.Error(err)
 	}
 	wantStored(account.Deleted)
@@ -351,10 +352,10 @@ func TestOperatorCommandsAreSerialized(t *testing.T) {
 	<-s.operator.busy
 	commands.Wait()
 	fx.waitUnlinked()
-	if _, err := s.operator.Delete(ctx); err != nil {
+	if _, err := s.operator.Delete(ctx, nil); err != nil {
 		t.Fatal(err)
 	}
-	again := func(ctx context.Context) error { _, err := s.operator.Delete(ctx); return err }
+	again := func(ctx context.Context) error { _, err := s.operator.Delete(ctx, nil); return err }
 	for _, command := range []func(context.Context) error{s.operator.Halt, s.operator.Start, s.operator.Restart, again} {
 		if err := command(ctx); !errors.Is(err, account.ErrDeleted) {
 			t.Error(err)

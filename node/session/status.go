@@ -7,6 +7,7 @@ import (
 	"go.mau.fi/whatsmeow/types/events"
 
 	"session-manager/node/account"
+	"session-manager/node/codes"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/lifecycle"
 )
@@ -106,6 +107,16 @@ func (t *stateTracker) stopPublishing() {
 	t.changed = make(chan struct{})
 	t.mu.Unlock()
 	t.publishing.Wait()
+}
+
+// publishDeletion stores the account's last session.status event. It must follow stopPublishing. A failure doesn't delay the deletion.
+func (t *stateTracker) publishDeletion() {
+	t.mu.Lock()
+	previous := t.publisher.last
+	t.mu.Unlock()
+
+	reason := account.ErrorInfo{Code: codes.AccountDeleted.Name, Message: "the account was deleted"}
+	t.publishState(time.Now(), account.Snapshot{State: account.DisconnectedLogout, LastError: reason}, previous)
 }
 
 // codeBanned is WhatsApp's code for a temporary ban.

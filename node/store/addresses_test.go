@@ -29,6 +29,7 @@ var impersonalColumns = map[string]string{
 	"portings":          "jid stage place run",
 	"probes":            "incarnation",
 	"states":            "incarnation snapshot",
+	"webhook_holds":     "webhook",
 	"webhook_cursors":   "webhook",
 
 	"whatsmeow_app_state_version": "name",

@@ -60,6 +60,8 @@ func insertAnyRow(t *testing.T, s *store.Store, table schema.Table, c ownership.
 		switch name, kind, _ := strings.Cut(strings.ToLower(column), " "); {
 		case name == owner:
 			value = ownerValue
+		case table.Name == "webhook_deliveries" && name == "events": // Erase counts them
+			value = "[1]"
 		case kind == "text":
 			value = "of " + c.String()
 		case kind == "bytea", kind == "blob":

@@ -168,6 +168,9 @@ func failingWebhookOf(w account.Webhook) failingWebhookBody {
 	if w.Cliente != 0 {
 		b.Cliente = &w.Cliente
 	}
+	if b.Reason == nil && len(w.Held.Accounts) > 0 {
+		b.Reason = new("the endpoint returned 410 for some accounts")
+	}
 	return b
 }
 

@@ -63,11 +63,12 @@ type Dispatcher struct {
 	mu           sync.Mutex // guards the fields below, and all queues, lanes and endpoints
 	closed       bool
 	queues       map[*AccountQueue]struct{}
-	endpoints    map[laneKey]*endpoint     // only those with waiting events or a pause
-	failing      map[string]failure        // the stored failure state, by webhook ID
-	latestHealth map[string]failure        // the state to store, while a worker is storing one
-	urlPools     map[urlKey]*urlPool       // only those that a worker uses
-	gone         map[ownership.Cliente]int // the numbers of disabled webhooks, which are used for accounts that hooks lacks
+	endpoints    map[laneKey]*endpoint           // only those with waiting events or a pause
+	failing      map[string]failure              // the stored failure state, by webhook ID
+	latestHealth map[string]failure              // the state to store, while a worker is storing one
+	urlPools     map[urlKey]*urlPool             // only those that a worker uses
+	gone         map[ownership.Cliente]int       // the numbers of disabled webhooks, which are used for accounts that hooks lacks
+	held         map[string]account.HeldAccounts // by the ID of a webhook for all accounts
 	hooks        hookIndex
 	version      int // counts changes of hooks
 	unsaved      unsavedState
@@ -82,8 +83,8 @@ func New(cfg Config) *Dispatcher {
 		maxCalls: max(calls/8, 1), staleCursors: make(chan struct{}, 1), pools: newPools(calls),
 		queues: make(map[*AccountQueue]struct{}), endpoints: make(map[laneKey]*endpoint), failing: make(map[string]failure),
 		urlPools: make(map[urlKey]*urlPool), hooks: newHookIndex(), unsaved: newUnsavedState(), botPauses: cfg.BotPauses,
-		messages: cfg.Messages,
-		bridge:   cfg.Bridge, suspended: cfg.Suspended, latestHealth: make(map[string]failure),
+		messages: cfg.Messages, held: make(map[string]account.HeldAccounts),
+		bridge: cfg.Bridge, suspended: cfg.Suspended, latestHealth: make(map[string]failure),
 	}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
 	d.metrics = newMetrics(cfg.Metrics, d)
@@ -157,6 +158,9 @@ func (d *Dispatcher) lag() time.Duration {
 	var oldest time.Duration
 	for q := range d.queues {
 		for _, l := range q.lanes {
+			if l.isHeld() { // like a paused webhook, it isn't late
+				continue
+			}
 			switch content := l.content.(type) {
 			case *logLane:
 				if !content.oldest.IsZero() {

@@ -17,6 +17,8 @@
 //   - rejected, after any other status or a timeout: the receiver may have acted on the event, so the call counts as an attempt. The event
 //     becomes a delivery, and the cursor moves on.
 //
+// A 410 is no attempt. It disables the webhook, or holds back one account's events (gone.go).
+//
 // # Deliveries
 //
 // A delivery holds events that the cursor has passed. It is stored in the same commit as that cursor, so the account's next owner continues

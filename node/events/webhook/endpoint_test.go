@@ -270,8 +270,8 @@ func TestStatusGoneDisablesWebhook(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		p.store("message", 0)
 		time.Sleep(time.Minute)
-		if calls := len(c.received()); calls != 1 {
-			t.Errorf("got %d calls to an endpoint that is gone, want 1", calls)
+		if calls := len(c.received()); calls != 2 {
+			t.Errorf("got %d calls to an endpoint that is gone, want one for each account", calls)
 		}
 		now, _ := n.service.Get(t.Context(), 0, w.ID)
 		if now.Enabled || !strings.Contains(now.Reason, "410") || n.countDisabled() != 1 {
@@ -282,8 +282,8 @@ func TestStatusGoneDisablesWebhook(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(2 * time.Second)
-		if len(c.received()) != 3 {
-			t.Errorf("got %d calls, want 3: pending events must be delivered", len(c.received()))
+		if len(c.received()) != 4 {
+			t.Errorf("got %d calls, want 4: pending events must be delivered", len(c.received()))
 		}
 	})
 }

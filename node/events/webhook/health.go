@@ -26,6 +26,9 @@ func (w *worker) recordSuccess(h *hook) {
 		e.dispatch()
 	}
 
+	if w.held[h.ID].InARow || w.lane.isHeld() {
+		w.release(h, w.lane.queue.hold.Cliente())
+	}
 	w.storeHealth(h, failure{})
 	w.resume(h.ID, true) // after the report, which decides the schedule of deliveries that are loaded later
 	if wasDown {
@@ -119,26 +122,4 @@ func (w *worker) storeHealth(h *hook, f failure) {
 			w.failing[h.ID] = failure{cmp.Or(w.failing[h.ID].since, f.since), f.response}
 		}
 	}
-}
-
-// disable disables a webhook whose endpoint responded with 410 Gone.
-func (w *worker) disable(h *hook) {
-	w.unlocked(func() {
-		disabled := false
-		_, err := w.registry.Change(w.ctx, h.ID, func(stored *account.Webhook) error {
-			if disabled = stored.Enabled && stored.URL == h.URL; disabled {
-				stored.Enabled = false
-				stored.Reason = "the endpoint returned 410 Gone at " + time.Now().UTC().Format(time.RFC3339)
-			}
-			return nil
-		})
-
-		switch {
-		case err != nil:
-			w.throttle.Log(w.log, slog.LevelWarn, "disabling webhook after 410 Gone failed; retrying", err, "webhook", h.ID)
-		case disabled:
-			w.log.Error("webhook disabled after 410 Gone; to resume delivery, PATCH it with a new url or \"enabled\":true",
-				"webhook", h.ID, "cliente", h.Cliente)
-		}
-	})
 }

@@ -22,7 +22,7 @@ type hook struct {
 }
 
 // active reports whether events are being delivered to the webhook.
-func (h *hook) active() bool { return h.Enabled && !h.Paused }
+func (h *hook) active() bool { return h.Enabled && !h.Paused && !h.Suspended }
 
 // wants reports whether the webhook should receive the event. It parses the payload only if the settings depend on it.
 func (h *hook) wants(e *account.Event) bool {
@@ -111,5 +111,6 @@ func newHook(w account.Webhook, old *hook, version int) *hook {
 // sameConfig reports whether two versions of a webhook differ at most in their failure status.
 func sameConfig(a, b account.Webhook) bool {
 	a.FailingSince, a.LastError = b.FailingSince, b.LastError
+	a.Held = b.Held
 	return reflect.DeepEqual(a, b)
 }

@@ -144,6 +144,9 @@ func (d *Dispatcher) replaceHooks(own *accountHooks, read selectionSet, webhooks
 			}
 		}
 		list[i], found[w.ID] = h, true
+		if w.Cliente == 0 {
+			d.held[w.ID] = w.Held
+		}
 		if !w.FailingSince.IsZero() {
 			d.failing[w.ID] = failure{w.FailingSince, w.LastError}
 		} else if _, wasFailing := d.failing[w.ID]; wasFailing { // another node has seen the endpoint recover
@@ -159,6 +162,7 @@ func (d *Dispatcher) replaceHooks(own *accountHooks, read selectionSet, webhooks
 		default:
 			delete(d.hooks.byID, h.ID)
 			delete(d.failing, h.ID)
+			delete(d.held, h.ID)
 			changed = append(changed, h.ID)
 		}
 	}

@@ -186,7 +186,7 @@ func (l *logLane) settle(w *worker, h *hook, e *account.Event, res result) (sett
 		w.recordSuccess(h)
 	case res.isAborted():
 	case res.isGone():
-		w.disable(h)
+		w.recordGone(h)
 		l.retryIn(storeRetry)
 	default:
 		return false

@@ -116,7 +116,7 @@ func (l *deliveryLane) send(w *worker, h *hook, d *delivery) bool {
 		l.complete(d)
 		w.recordSuccess(h)
 	case res.isGone():
-		w.disable(h)
+		w.recordGone(h)
 		l.postpone(d)
 	case res.isAborted() && res.outcome == rejected: // the next owner has to count the attempt
 		*d = l.policy(h).count(*d, result{outcome: rejected, err: errInterrupted}, time.Now())

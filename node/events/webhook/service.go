@@ -114,6 +114,9 @@ func (s *Service) Change(
 		if w.Secret != previous.Secret {
 			retireSecret(w, previous.Secret)
 		}
+		if len(w.Held.Accounts) > 0 { // their owners retry them even if nothing else has changed
+			w.RedrivenAt = time.Now().UTC().Truncate(time.Microsecond)
+		}
 		return validateSize(w, &previous) // a concurrent change may have enlarged another field
 	})
 	changed.Waiting = w.Waiting
@@ -168,6 +171,9 @@ func (s *Service) Test(ctx context.Context, c ownership.Cliente, id, phone strin
 	}
 	if w.Damaged {
 		return nil, account.ErrDamagedWebhook
+	}
+	if w.Suspended {
+		return nil, account.ErrAccountSuspended
 	}
 
 	h := &hook{Webhook: w}

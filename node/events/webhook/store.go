@@ -30,6 +30,11 @@ type Store interface {
 	// ReportWebhook stores since when a webhook has been failing and its last response, or zero values once it accepts
 	// events again. A webhook that was already failing keeps its start time.
 	ReportWebhook(ctx context.Context, id string, since time.Time, response string) error
+	// HoldAccount records a 410 for an account's event. inARow is the number of holds that have begun since the last ReleaseAccount, or 0
+	// if this isn't one of them. isAll means that every account is held.
+	HoldAccount(ctx context.Context, id string, c ownership.Cliente) (inARow int, isAll bool, err error)
+	// ReleaseAccount ends an account's hold, if it has one, and restarts the count of holds in a row.
+	ReleaseAccount(ctx context.Context, id string, c ownership.Cliente) error
 	// CountGone returns, for each account, how many of its webhooks are disabled because their endpoint is gone.
 	CountGone(ctx context.Context) (map[ownership.Cliente]int, error)
 	// CountWebhooks sets Waiting and Dead of webhooks.

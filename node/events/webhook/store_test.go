@@ -20,6 +20,7 @@ type fakeStore struct {
 	logs       map[ownership.Cliente][]account.Event
 	webhooks   map[string]account.Webhook
 	cursors    map[ownership.Cliente]map[string]int64
+	inARow     []ownership.Cliente // see HoldAccount; for only one webhook
 	letters    []account.Delivery
 	number     int64                // Number of the last dead letter
 	maxBatch   int                  // largest number of dead letters in one statement

@@ -41,14 +41,15 @@ type Eraser struct {
 	contacts *contacts.Directory
 	settings *settings.Store
 	events   *eventlog.Store
+	pruner   *Pruner
 
 	pass   atomic.Pointer[pass] // the pass in progress, or else the next one
 	erased chan struct{}        // wakes Run
 }
 
 // NewEraser returns an Eraser for db.
-func NewEraser(db *database.Client, directory *contacts.Directory, set *settings.Store, events *eventlog.Store) *Eraser {
-	e := &Eraser{db: db, contacts: directory, settings: set, events: events, erased: make(chan struct{}, 1)}
+func NewEraser(db *database.Client, directory *contacts.Directory, set *settings.Store, events *eventlog.Store, pruner *Pruner) *Eraser {
+	e := &Eraser{db: db, contacts: directory, settings: set, events: events, pruner: pruner, erased: make(chan struct{}, 1)}
 	e.pass.Store(newPass())
 	return e
 }
@@ -135,7 +136,7 @@ func (e *Eraser) eraseInBatches(ctx context.Context, c ownership.Cliente, token 
 		for limit := int64(firstEraseBatch); ; limit = min(2*limit, database.DeleteBatchSize) {
 			var deleted int64
 			err := fence.Transact(ctx, e.db, c, token, func(ctx context.Context) (err error) {
-				deleted, err = database.RowsAffected(e.db.Exec(ctx, statement, key, limit))
+				deleted, err = e.eraseBatch(ctx, statement, key, limit)
 				return err
 			})
 			if err != nil {
@@ -147,6 +148,16 @@ func (e *Eraser) eraseInBatches(ctx context.Context, c ownership.Cliente, token 
 		}
 	}
 	return nil
+}
+
+// eraseBatch runs a statement once, and returns the number of deleted rows. Events expire as in the retention, so that the webhooks for
+// all accounts count those that they have missed.
+func (e *Eraser) eraseBatch(ctx context.Context, statement string, key any, limit int64) (int64, error) {
+	if statement == eraseEventsSQL {
+		deleted, err := e.pruner.expireEvents(ctx, statement, key, limit)
+		return int64(len(deleted)), err
+	}
+	return database.RowsAffected(e.db.Exec(ctx, statement, key, limit))
 }
 
 // DeleteUnpaired deletes the data of an account that was never paired, if its fence still holds token, that of its

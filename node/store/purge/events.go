@@ -12,7 +12,7 @@ import (
 	"session-manager/node/store/eventlog"
 )
 
-// ExpiredEvent is an event that the retention has deleted.
+// ExpiredEvent is an event that was deleted by the retention, or with its account.
 type ExpiredEvent struct {
 	Cliente, Sequence int64
 	Name              string

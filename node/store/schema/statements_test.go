@@ -214,6 +214,8 @@ var exemptWrites = map[string]int{
 	"webhooks.Store.ChangeWebhook":    2,
 	"webhooks.Store.DeleteWebhook":    2,
 	"webhooks.Store.PutWebhook":       1,
+	"webhooks.Store.HoldAccount":      1,
+	"webhooks.Store.ReleaseAccount":   2,
 	"webhooks.Store.ReportWebhook":    1,
 	"webhooks.Store.cursorsSince":     1,
 	"webhooks.placeCursorsSQL":        1,

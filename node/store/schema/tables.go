@@ -116,6 +116,7 @@ var Tables = []Table{
 		Secret: []string{"config"}},
 	{Name: "webhook_cursors", Key: "cliente, webhook", Account: "cliente", Bounded: true, ErasedBy: lastTransaction,
 		Person: None, Number: None, Content: None},
+	{Name: "webhook_holds", Key: "webhook, cliente", Account: "cliente", Bounded: true, Person: None, Number: None, Content: None},
 	{Name: "webhook_deliveries", Key: "webhook, cliente, sequence", Account: "cliente",
 		Rows:   "cliente = $1 AND webhook IN (SELECT id FROM webhooks WHERE cliente IN (0, $1))",
 		Person: withEvents, Number: None, Content: None, Expiry: Expiry{Job: "dead_letters"}},

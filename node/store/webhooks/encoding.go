@@ -35,8 +35,11 @@ type webhookRow struct {
 
 func scanRow(row dbutil.Scannable) (r webhookRow, err error) {
 	var since int64
-	err = row.Scan(&r.columns.ID, &r.cliente, &r.config, &since, &r.columns.LastError)
-	r.columns.FailingSince = database.FromMicros(since)
+	w := &r.columns
+	err = row.Scan(&w.ID, &r.cliente, &r.config, &since, &w.LastError, &w.Suspended, dbutil.JSON{Data: &w.Held.Accounts}, &w.Held.InARow)
+
+	w.FailingSince = database.FromMicros(since)
+	slices.Sort(w.Held.Accounts)
 	return r, err
 }
 

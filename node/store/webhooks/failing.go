@@ -16,12 +16,12 @@ import (
 var countFailuresSQL string
 
 // Failing returns the webhooks whose deliveries fail, even if only for some events, or that were disabled because their endpoint is gone.
-// It leaves out those that a caller has paused or disabled. among lists their accounts; nil selects all webhooks, including those for all
-// accounts.
+// It leaves out those that are suspended, or that a caller has paused or disabled. among lists their accounts; nil selects all webhooks,
+// including those for all accounts.
 func (s *Store) Failing(ctx context.Context, among []ownership.Cliente) (account.Sample[account.Webhook], error) {
-	const condition = `failing_since <> 0 OR NOT active
+	const condition = `failing_since <> 0 OR NOT active OR EXISTS (SELECT 1 FROM webhook_holds WHERE webhook = webhooks.id)
 		OR EXISTS (SELECT 1 FROM webhook_deliveries WHERE webhook = webhooks.id AND state = 'retrying' AND tries > 1)`
-	return s.sample(ctx, among, func(w account.Webhook) bool { return w.IsGone() || w.Enabled && !w.Paused }, condition)
+	return s.sample(ctx, among, func(w account.Webhook) bool { return w.IsGone() || w.Enabled && !w.Paused && !w.Suspended }, condition)
 }
 
 // WithMissedEvents returns the webhooks that have dead letters, or whose events have expired after since. It leaves out those that a caller

@@ -41,7 +41,11 @@ func NewStore(db *database.Client, keyring *seal.Keyring) *Store {
 	return &Store{db: db, keyring: keyring}
 }
 
-const webhookColumns = "SELECT id, cliente, config, failing_since, last_answer FROM webhooks "
+const webhookColumns = `SELECT id, cliente, config, failing_since, last_answer,
+	EXISTS (SELECT 1 FROM plans p WHERE p.cliente = webhooks.cliente AND p.suspended_at > 0),
+	(SELECT json_agg(h.cliente::bigint) FROM webhook_holds h WHERE h.webhook = webhooks.id GROUP BY h.webhook),
+	EXISTS (SELECT 1 FROM webhook_holds h WHERE h.webhook = webhooks.id AND h.in_a_row)
+	FROM webhooks `
 
 // Webhooks returns all webhooks of the given accounts and those with the given IDs, including paused and disabled ones. Account 0 has
 // the webhooks for all accounts.

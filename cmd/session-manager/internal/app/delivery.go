@@ -56,7 +56,7 @@ func (a *app) startSession(hold *ownership.Hold) claims.Session {
 		s = running
 	}
 	items.Attach(outbox.Parts{Queue: stored.Outbox, Session: s, Settings: stored.Settings.Settings, PutEvent: stored.Log.Put})
-	return sessionWithDelivery{s, queue}
+	return sessionWithDelivery{s, queue, stored.Settings.Settings}
 }
 
 // sessionWithDelivery ties a session to its webhook queue. It is done only when the delivery progress has been saved,
@@ -64,13 +64,22 @@ func (a *app) startSession(hold *ownership.Hold) claims.Session {
 // 0.6 s after Stop even if an endpoint or the store hangs.
 type sessionWithDelivery struct {
 	claims.Session
-	queue *webhook.AccountQueue
+	queue    *webhook.AccountQueue
+	settings func() account.Settings
 }
 
-// Do runs a command. Erasing a person also clears the webhooks' attempts, even after an error, because a part may have been erased.
+// Do runs a command, including the part that concerns the webhooks.
 func (s sessionWithDelivery) Do(ctx context.Context, c account.Command) error {
-	if _, ok := c.(*account.ForgetPerson); ok {
-		defer s.queue.ForgetAttempts()
+	switch c := c.(type) {
+	case *account.ForgetPerson:
+		defer s.queue.ForgetAttempts() // even after an error, because a part may have been erased
+	case *account.Delete:
+		c.Flush = s.queue.Flush
+	case *account.ReloadSettings:
+		if err := s.Session.Do(ctx, c); err != nil {
+			return err
+		}
+		return s.queue.ApplySuspension(ctx, func() bool { return s.settings().Plan.Suspended })
 	}
 	return s.Session.Do(ctx, c)
 }

@@ -7,6 +7,7 @@ import {t} from "../lib/i18n.js";
 import {html, useEffect, useState} from "../lib/preact.js";
 import {href} from "../lib/route.js";
 import {Async, Button, confirm, Empty, LoadMore, Menu, Notice, SearchInput, Segmented, Table, Time, toast} from "../lib/ui.js";
+import {LastFailure} from "../overview/attention.js";
 import {cancelTag, csvDownloads} from "./commands.js";
 import {ScheduleDialog} from "./schedule.js";
 import {followUps, results, states, Status} from "./status.js";
@@ -90,6 +91,7 @@ function Items({me, cliente, query, version, schedule}) {
         ${schedule}
       </div>
     </div>
+    ${state === unsent && html`<${LastFailure} cliente=${cliente} />`}
     ${narrowed && html`<${Notice} id="outbox-filter" tone="neutral" title=${t("Showing only: {filter}", {filter: narrowed})}
       action=${html`<${Button} small onClick=${() => setState("")}>${t("Show all")}<//>`}>
       ${state === unsent && html`<p>${t("Direct sends aren't listed here. Their callers got the error in the response.")}</p>`}

@@ -2,10 +2,12 @@
 import {banText, nameOf, reasonText} from "../lib/accountstate.js";
 import {causeOf, waitOf} from "../lib/causes.js";
 import {formatCount, formatTime} from "../lib/format.js";
+import {useGet} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {href} from "../lib/route.js";
-import {Badge, Button, Card, Icon, Time} from "../lib/ui.js";
+import {Badge, Button, Card, Icon, Notice, Time} from "../lib/ui.js";
+import {heldText} from "../webhooks/health.js";
 
 /** @typedef {import("#api").Overview["attention"]} Problems */
 /** @typedef {{key: string, title: string, detail: string, link: string, since?: string | null}} Entry */
@@ -27,12 +29,12 @@ function ofAccounts({total, items}, tab, describe) {
 }
 
 /** @param {import("#api").FailingWebhook} w @returns {Entry} */
-function ofWebhook({id, cliente_id: n, url, reason, since, disabled}) {
+function ofWebhook({id, cliente_id: n, url, reason, since, disabled, ...health}) {
   const failing = n ? t("A webhook of account {n} is failing", {n}) : t("A webhook for all accounts is failing");
   const gone = n ? t("A webhook of account {n} was disabled", {n}) : t("A webhook for all accounts was disabled");
   const address = url.replace(/^(\w+:\/\/)[^/]*@/, "$1").replace(/[?#].*/, ""); // credentials don't belong on a dashboard
   const link = n ? href("accounts", String(n), "webhooks") : href("webhooks");
-  return {key: id, title: disabled ? gone : failing, detail: [address, reason].filter(Boolean).join(" · "), since, link};
+  return {key: id, title: disabled ? gone : failing, detail: [address, reason, heldText(health)].filter(Boolean).join(" · "), since, link};
 }
 
 /** @param {import("#api").FailingWebhook} w @returns {Entry} */
@@ -122,6 +124,26 @@ export function Attention({attention, clusterProblems, connecting, isStale, erro
     </div>
     ${total > 0 && html`<ul class="plain">${groups.map(g => html`<${Entries} group=${g} />`)}</ul>`}
   <//>`;
+}
+
+/** FailingAccountWebhooks lists the failing webhooks of single accounts, for the page that shows only those for all accounts. */
+export function FailingAccountWebhooks() {
+  /** @type {Problems | undefined} */
+  const attention = useGet("overview", {query: {limit: 500}, every: 5000}).data?.attention;
+  const {total, items} = attention?.failing_webhooks ?? {total: 0, items: []};
+  const entries = items.filter(w => w.cliente_id).map(ofWebhook);
+  if (entries.length === 0) return null;
+
+  const group = {icon: "webhook", tone: "warn", action: t("View webhooks"), total: total - items.length + entries.length, entries};
+  return html`<${Card} id="account-webhooks" flush title=${t("Needs attention")}><ul class="plain"><${Entries} group=${group} /></ul><//>`;
+}
+
+/** LastFailure shows why an account's last message failed, even if it was a direct send. @param {{cliente: string}} props */
+export function LastFailure({cliente}) {
+  /** @type {Problems | undefined} */
+  const attention = useGet("overview", {cliente, every: 5000}).data?.attention;
+  const [failures] = ofFailures(attention?.failed_messages).entries;
+  return failures ? html`<${Notice} id="last-failure" tone="warn" title=${failures.title}><p>${failures.detail}</p><//>` : null;
 }
 
 /** NoProblems claims no more than the key can see. @param {{attention: Problems, connecting: number}} props */

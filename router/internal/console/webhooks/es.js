@@ -123,4 +123,8 @@ export default {
   "{url} will get no more events, and its queued and failed events are dropped.":
     "{url} no recibirá más eventos, y se descartarán sus eventos en cola y fallidos.",
   "“{line}” isn't of the form “name: value”.": "«{line}» no tiene la forma «nombre: valor».",
+  "Waiting|webhook": "En espera",
+  "Events are queued while the account is suspended.": "Los eventos quedan en cola mientras la cuenta esté suspendida.",
+  "Accounts whose events are queued after a 410: {accounts}": "Cuentas cuyos eventos quedan en cola tras un 410: {accounts}",
+  "Retry held accounts": "Reintentar las cuentas retenidas",
 };

@@ -17,12 +17,23 @@ export function Health({webhook: w}) {
   if (!w.enabled) {
     return html`<${Badge} tone="bad">${t("Disabled|webhook")}<//>${w.reason && html`<small class="break">${w.reason}</small>`}`;
   }
+  if (w.suspended) {
+    return html`<${Badge} tone="warn">${t("Waiting|webhook")}<//><small>${t("Events are queued while the account is suspended.")}</small>`;
+  }
   if (w.reason) return html`<${Badge} tone="bad">${t("Failing|webhook")}<//><small class="break">${w.reason}</small>`;
   const text = w.failing_since ? t("Failing since {time}: {why}", {time: formatTime(w.failing_since), why: w.last_answer ?? "?"})
     : w.retrying ? t("Some events fail: {why}", {why: w.last_failure?.reason ?? "?"}) : "";
-  const failure = text && html`<small class="break">${text}</small>`;
+  const failure = (text || w.held_clientes) && html`<small class="break">${[text, heldText(w)].filter(Boolean).join(" · ")}</small>`;
   if (w.paused) return html`<${Badge} tone="neutral">${t("Paused|webhook")}<//>${failure}`;
   return html`<${Badge} tone=${failure ? "bad" : "good"}>${failure ? t("Failing|webhook") : t("Active|webhook")}<//>${failure}`;
+}
+
+const maxHeldShown = 10;
+
+/** heldText names the accounts whose events a webhook holds back, if there are any. @param {{held_clientes?: number[]}} webhook */
+export function heldText({held_clientes: held = []}) {
+  const accounts = held.slice(0, maxHeldShown).join(", ") + (held.length > maxHeldShown ? "…" : "");
+  return accounts && t("Accounts whose events are queued after a 410: {accounts}", {accounts});
 }
 
 /** Expired shows how many events were deleted before their delivery. @param {{webhook: import("#api").Webhook}} props */

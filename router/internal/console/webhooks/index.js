@@ -5,6 +5,7 @@ import {usePages} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {Async, Button, confirm, Empty, LoadMore, Menu, PageHeader, Table, toast} from "../lib/ui.js";
+import {FailingAccountWebhooks} from "../overview/attention.js";
 import {Attempts} from "./attempts.js";
 import {ChatwootForm} from "./chatwoot.js";
 import {DeadLetters} from "./deadletters.js";
@@ -97,6 +98,7 @@ export default function Webhooks({me, cliente}) {
   const menuOf = w => [
     {label: t("Edit"), icon: "edit", onSelect: () => edit(w)},
     !w.enabled && {label: t("Enable"), icon: "check-circle", onSelect: () => change("PATCH", w, "", {enabled: true})},
+    w.enabled && w.held_clientes && {label: t("Retry held accounts"), icon: "refresh", onSelect: () => change("PATCH", w, "", {})},
     {label: w.paused ? t("Resume") : t("Pause"), icon: w.paused ? "play" : "pause",
       onSelect: () => change("POST", w, "/pause", {paused: !w.paused})},
     {label: t("View failed events"), icon: "list", onSelect: () => showFailed(w)},
@@ -127,6 +129,7 @@ export default function Webhooks({me, cliente}) {
       ${Boolean(cliente) && html`<${Button} id="add-chatwoot" icon="chat" onClick=${addBridge}>${t("Connect Chatwoot")}<//>`}
       <${Button} id="add-webhook" kind="primary" icon="plus" onClick=${add}>${t("Add webhook")}<//>
     <//>
+    ${!cliente && me.may("read") && html`<${FailingAccountWebhooks} />`}
     <div class="stack" id="webhooks"><${Async} of=${pages}>${(/** @type {Webhook[]} */ all) => all.length ? html`
       <${Table} label=${t("Webhooks")} columns=${columns} rows=${all} rowKey=${(/** @type {Webhook} */ w) => w.id} />
       <${LoadMore} of=${pages} />` : html`
