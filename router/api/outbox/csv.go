@@ -4,11 +4,9 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"io"
 	"net/http"
 	"regexp"
 	"strings"
-	"time"
 	"unicode"
 
 	"session-manager/node/batches"
@@ -19,17 +17,11 @@ import (
 )
 
 const (
-	// maxExports limits the CSV files for which a node reads the database at a time. They outlast the limit on their requests.
-	maxExports = 4
-	// exportPage is the number of items that are read at a time, and exportTimeout limits that.
-	exportPage    = 500
-	exportTimeout = time.Minute
+	// exportPage is the number of items that are read at a time.
+	exportPage = 500
 	// byteOrderMark makes Excel read a file as UTF-8.
 	byteOrderMark = "\uFEFF"
 )
-
-// separators maps the values of the query parameter separator to what separates the cells of a row.
-var separators = map[string]string{"": ",", "comma": ",", "semicolon": ";"}
 
 // csvColumns names the cells that csvRow returns. Callers rely on their positions, so new ones go at the end.
 var csvColumns = []string{
@@ -94,66 +86,34 @@ func csvLine(cells []string, separator string) string {
 	return strings.Join(encoded, separator) + "\r\n"
 }
 
-// export handles GET /outbox?format=csv. It reads the first page before it responds, so that most errors get their status.
+// export handles GET /outbox?format=csv.
 func (h *handler) export(ctx context.Context, req *call.Request, stores Stores, filter batches.Filter) call.Response {
 	if req.HasArg("limit") || req.HasArg("cursor") {
 		return h.reject(req, rest.InvalidError("A CSV file has all matching items; omit limit and cursor"))
 	}
-	separator, ok := separators[strings.ToLower(req.Arg("separator"))]
-	if !ok {
-		return h.reject(req, rest.InvalidError("separator must be comma or semicolon"))
-	}
-
-	file := &csvFile{handler: h, req: *req, stores: stores, filter: filter, separator: separator}
-	file.unread.WriteString(byteOrderMark + csvLine(csvColumns, separator))
-	if err := file.addPage(ctx); err != nil {
+	separator, err := rest.SeparatorArg(req)
+	if err != nil {
 		return h.reject(req, err)
 	}
-	return call.Response{Status: http.StatusOK, Type: "text/csv; charset=utf-8", Export: &call.Export{Reader: file, Filename: "outbox.csv"}}
-}
 
-// csvFile reads the next page of items whenever its reader has consumed the previous one.
-type csvFile struct {
-	*handler
-	req       call.Request
-	stores    Stores
-	filter    batches.Filter
-	separator string
-
-	unread bytes.Buffer
-	next   string // the cursor; "" after the last page
-}
-
-func (f *csvFile) Read(p []byte) (int, error) {
-	for f.unread.Len() == 0 {
-		if f.next == "" {
-			return 0, io.EOF
+	request := *req // the file outlasts req
+	var cursor string
+	writePage := func(ctx context.Context, to *bytes.Buffer) (bool, error) {
+		items, next, err := h.readPage(ctx, &request, stores, filter, cursor, exportPage)
+		if err != nil {
+			return false, err
 		}
-		if err := f.addPage(context.Background()); err != nil {
-			f.api.Log.Warn("reading outbox items for a CSV file failed", "cliente", f.req.Cliente, "err", err, "request_id", f.req.RequestID)
-			return 0, err
+		cursor = next
+
+		for i := range items {
+			to.WriteString(csvLine(csvRow(&items[i]), separator))
 		}
+		return cursor != "", nil
 	}
-	return f.unread.Read(p)
-}
 
-func (f *csvFile) addPage(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, exportTimeout)
-	defer cancel()
-	holder := f.req.Holder()
-	if err := f.exports.Acquire(ctx, holder, 1); err != nil {
-		return err
-	}
-	defer f.exports.Release(holder, 1)
-
-	items, next, err := f.readPage(ctx, &f.req, f.stores, f.filter, f.next, exportPage)
+	file, err := h.exports.Start(ctx, req, "outbox.csv", byteOrderMark+csvLine(csvColumns, separator), writePage)
 	if err != nil {
-		return err
+		return h.reject(req, err)
 	}
-	f.next = next
-
-	for i := range items {
-		f.unread.WriteString(csvLine(csvRow(&items[i]), f.separator))
-	}
-	return nil
+	return call.Response{Status: http.StatusOK, Type: "text/csv; charset=utf-8", Export: file}
 }

@@ -26,7 +26,7 @@ func TestCSVQuotesCellsWithAnySeparator(t *testing.T) {
 		"a;=2+2;b": `"a;=2+2;b"`, "a,=2+2": `"a,=2+2"`, "a\t=2+2": "\"a\t=2+2\"", `a "b"`: `"a ""b"""`, " a": `" a"`,
 		"a\nb\r\nc": "\"a\r\nb\r\nc\"", "a b": "a b", "": "",
 	} {
-		for _, separator := range separators {
+		for _, separator := range []string{",", ";"} {
 			if got := csvLine([]string{"id", cell}, separator); got != "id"+separator+want+"\r\n" {
 				t.Errorf("got %q, want the cell %q", got, want)
 			}

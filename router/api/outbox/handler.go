@@ -86,12 +86,12 @@ type handler struct {
 	Config
 	api     *api.Handler
 	uploads *fair.Pool
-	exports *fair.Pool // see maxExports
+	exports *rest.Exporter
 }
 
 // Routes returns the rows of the route table for the outbox.
 func Routes(base *api.Handler, cfg Config) []call.Action {
-	h := &handler{Config: cfg, api: base, uploads: fair.NewPool(maxUploads), exports: fair.NewPool(maxExports)}
+	h := &handler{Config: cfg, api: base, uploads: fair.NewPool(maxUploads), exports: rest.NewExporter(base.Log)}
 	return []call.Action{
 		{Name: "outbox-add", Route: "POST /outbox", Scope: keys.Send,
 			Flags: call.HasBody | call.Slow | call.Idempotent | call.AcceptsFile | call.AcceptsAlbum | call.Replays | call.TakesCountry,
