@@ -118,6 +118,52 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /usage:
+    get:
+      operationId: getUsage
+      tags: [accounts]
+      summary: Get usage
+      description: |-
+        Returns how many messages each account sent and received in a period of whole days in UTC. Without `X-Cliente-Id`, it covers all of
+        the key's accounts. The response is streamed, and has no pages. Counts are kept for 400 days.
+
+        Required scope: `read`.
+      parameters:
+        - name: since
+          in: query
+          description: The first day. By default, the first day of the month in which the period ends.
+          schema: {type: string, format: date}
+        - name: until
+          in: query
+          description: The first day after the period. By default, tomorrow. It gets 400 unless it is after `since`.
+          schema: {type: string, format: date}
+        - {name: by, in: query, description: Return a row for each day., schema: {$ref: "#/components/schemas/UsageGrouping"}}
+        - name: clientes
+          in: query
+          description: Return only these accounts, separated by commas. An ID that the request doesn't cover gets 400.
+          schema: {type: string, pattern: "^[1-9][0-9]*(,[1-9][0-9]*)*$"}
+        - {name: format, in: query, description: The format of the response., schema: {$ref: "#/components/schemas/OutboxFormat"}}
+        - name: separator
+          in: query
+          description: What separates the cells of the file. It gets 400 without `format=csv`.
+          schema: {$ref: "#/components/schemas/OutboxSeparator"}
+        - {$ref: "#/components/parameters/AccountOrAllHeader"}
+      responses:
+        "200":
+          description: The usage.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/UsageReport"}
+              example:
+                usage: [{cliente_id: 51, sent: 1204, sent_from_phone: 87, received: 1530, deleted_at: null}]
+                counted_until: "2026-01-15T09:30:00.000Z"
+            text/csv: {schema: {type: string}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /overview:
     get:
       operationId: getOverview
@@ -7507,6 +7553,37 @@ components:
       properties:
         total: {type: integer, description: The number of such nodes.}
         items: {type: array, description: The first of them., items: {$ref: "#/components/schemas/MissingNode"}}
+    UsageGrouping:
+      type: string
+      description: The period of each row.
+      enum: [day]
+    UsageReport:
+      type: object
+      description: The messages of a period.
+      required: [usage, counted_until]
+      properties:
+        usage:
+          type: array
+          description: The rows, ordered by account. Accounts and days without messages are omitted.
+          items: {$ref: "#/components/schemas/Usage"}
+        counted_until:
+          type: [string, "null"]
+          format: date-time
+          description: All messages up to this time are counted. It is null before the cluster's first count.
+    Usage:
+      type: object
+      description: The messages of one account.
+      required: [cliente_id, sent, sent_from_phone, received, deleted_at]
+      properties:
+        cliente_id: {type: integer, format: int64, description: The account's ID.}
+        day: {type: string, format: date, description: The day in UTC. Present with `by=day`.}
+        sent: {type: integer, description: "Messages that the cluster sent, except those that WhatsApp rejected."}
+        sent_from_phone: {type: integer, description: Messages from the account's phone and its other linked devices.}
+        received: {type: integer, description: Messages to the account and its groups.}
+        deleted_at:
+          type: [string, "null"]
+          format: date-time
+          description: When the account was deleted. Only a key for all accounts gets the rows of deleted accounts.
     HourlyMessages:
       type: object
       description: The messages of one hour.

@@ -134,6 +134,7 @@ type Stores struct {
 	Revocations keys.Revocations
 
 	Overviews admin.Overviews
+	Traffic   admin.TrafficStore
 }
 
 // Router serves the public, the trusted and the peer port.

@@ -79,7 +79,7 @@ func (r *Router) newHandlers() {
 		IsEmulated: cfg.Emulator != "",
 		Stores: func() admin.Stores {
 			s := cfg.Stores()
-			return admin.Stores{Keys: s.Keys, Audit: s.Audit, Overviews: s.Overviews}
+			return admin.Stores{Keys: s.Keys, Audit: s.Audit, Overviews: s.Overviews, Traffic: s.Traffic}
 		},
 	})
 }

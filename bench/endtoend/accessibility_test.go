@@ -49,6 +49,10 @@ type accessibleView struct {
 
 var accessibleViews = []accessibleView{
 	{name: "accounts", fragment: "#/accounts", visible: "#accounts a"},
+	{name: "usage", fragment: "#/accounts/51/usage", visible: "#total-phone"},
+	{name: "downloading usage", fragment: "#/accounts/51/usage", visible: "#total-phone", act: func(b browser) {
+		b.run(chromedp.Click("#download-usage"), chromedp.WaitVisible("dialog"))
+	}},
 	{name: "adding an account", fragment: "#/accounts", visible: "#add-account", act: func(b browser) {
 		b.run(chromedp.Click("#add-account"), chromedp.WaitVisible("#new"))
 	}},

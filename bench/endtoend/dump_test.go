@@ -16,6 +16,7 @@ import (
 var nodeTables = map[string]bool{
 	"birth": true, "notes": true, "probes": true, "crashes": true, "goose_db_version": true, "sqlite_sequence": true,
 	"nodes": true, "message_counts": true, "message_totals": true, // any node adds to the counters, seconds after the messages
+	"usage_progress": true, "usage_cursors": true, "usage_days": true, "usage_placeholders": true,
 }
 
 // openDatabase opens a cluster's database for reading.

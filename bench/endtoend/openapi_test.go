@@ -189,6 +189,7 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	must(200, "DELETE", "/drains/"+n.Name(), c, nil, nil)
 	must(200, "GET", "/overview", c, nil, nil)
 	must(200, "GET", "/overview?limit=1", 0, nil, nil)
+	must(200, "GET", "/usage?by=day", 0, nil, nil)
 	must(200, "GET", "/cluster/missing", c, nil, nil)
 	must(404, "DELETE", "/cluster/missing/"+n.Name(), c, nil, nil)
 

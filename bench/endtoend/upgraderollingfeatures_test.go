@@ -19,6 +19,7 @@ var rollingFeatures = []func(*rollingFixture) (check func(*cluster.Node)){
 	(*rollingFixture).repliesResetUnread,    // harmless
 	(*rollingFixture).versionsAreShown,      // harmless
 	(*rollingFixture).plansAreRefused,       // refused
+	(*rollingFixture).usageIsCounted,        // harmless
 
 	(*rollingFixture).pollsWithAddedOptionsAreRead, // harmless
 	(*rollingFixture).disappearingMessagesOpen,     // harmless

@@ -43,6 +43,7 @@ var layers = [][]string{
 	{"node/store/purge", "node/store/links", "node/store/migrations"},
 	{"node/store/webhooks"},
 	{"node/store/overview"},
+	{"node/store/traffic"},
 	{"node/store/admin", "node/store/reseal"},
 	{"node/store/dump"},
 	{"node/store"},

@@ -75,6 +75,7 @@ type measureCommand struct {
 	Failover growth.Failover `embed:"" prefix:"failover-" group:"failover"`
 	Handoff  growth.Handoff  `embed:"" prefix:"handoff-" group:"handoff"`
 	Scale    growth.Scale    `embed:"" prefix:"scale-" group:"scale"`
+	Usage    growth.Usage    `embed:"" prefix:"usage-" group:"usage"`
 
 	FilesFaults growth.FilesFaults `embed:"" prefix:"files-faults-" group:"files-faults"`
 }
@@ -84,7 +85,7 @@ func (c *measureCommand) scenarios() []measure.Scenario {
 	return []measure.Scenario{&c.Turn, &c.Status, &c.Send, &c.Cloud, &c.Files, &c.FilesMemory, &c.FilesTexts, &c.FilesCPU, &c.FilesFaults,
 		&c.Conversions, &c.Groups, &c.Receive, &c.ReceiveCost, &c.IndexCost, &c.Webhook, &c.Events, &c.History,
 		&c.OutboxDelay, &c.OutboxDrain, &c.OutboxBurst,
-		&c.OutboxIdle, &c.Start, &c.Idle, &c.Rest, &c.Against, &c.Failover, &c.Handoff, &c.Scale, &c.Waits, &c.Takeover, &c.MassStart,
+		&c.OutboxIdle, &c.Start, &c.Idle, &c.Rest, &c.Against, &c.Failover, &c.Handoff, &c.Scale, &c.Usage, &c.Waits, &c.Takeover, &c.MassStart,
 		&c.Neighbors, &c.Tenants, &c.Conversations, &c.Encryption, &c.Placement, &c.Soak}
 }
 

@@ -33,6 +33,8 @@ var impersonalColumns = map[string]string{
 
 	"whatsmeow_app_state_version": "name",
 	"whatsmeow_device":            "lid platform business_name push_name companion_meta_nonce",
+
+	"usage_placeholders": "message_id",
 }
 
 // TestTablesWithAddressesDeclareAPerson suspects every text column, because a column's name doesn't show whether it holds an address.

@@ -19,6 +19,7 @@
 //   - device: the WhatsApp device, and whatsmeow's stores
 //   - migrations: the schema, and which programs may use it
 //   - usage: how much each account stores, and its limit
+//   - traffic: how many messages each account has sent and received, by day
 //   - purge: deletion of accounts, people and expired rows
 //   - webhooks: webhooks, their cursors and dead letters
 //   - dump: backups, imports and exports

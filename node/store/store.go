@@ -24,6 +24,7 @@ import (
 	"session-manager/node/store/seal"
 	"session-manager/node/store/searchindex"
 	"session-manager/node/store/settings"
+	"session-manager/node/store/traffic"
 	"session-manager/node/store/webhooks"
 )
 
@@ -91,6 +92,7 @@ type Store struct {
 	Counters *overview.Counters
 	Nodes    *overview.Nodes
 	Problems *overview.Problems
+	Traffic  *traffic.Counter
 
 	Backups  *dump.Backups
 	Importer *dump.Importer
@@ -150,6 +152,7 @@ func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.
 		Devices:     device.NewStore(db),
 		Outbox:      outbox.NewStore(db),
 		Links:       links.NewStore(db),
+		Traffic:     traffic.NewCounter(db),
 		Webhooks:    webhooks.NewStore(db, keyring),
 		Deliveries:  webhooks.NewDeliveries(db),
 		Keys:        admin.NewKeys(db),

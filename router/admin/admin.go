@@ -50,12 +50,14 @@ type Stores struct {
 	Keys      KeyStore
 	Audit     AuditStore
 	Overviews Overviews
+	Traffic   TrafficStore
 }
 
 // Handler serves the routes that need only the store and etcd.
 type Handler struct {
 	cfg         Config
 	auditWrites sync.WaitGroup // audit writes in flight
+	exporter    *rest.Exporter
 
 	// Each audit write holds a slot. Operators have their own, so that tenants can't cause their entries to be dropped.
 	operatorSlots, tenantSlots *fair.Pool
@@ -64,7 +66,9 @@ type Handler struct {
 // New returns a Handler. Call Wait before the process exits.
 func New(c Config) *Handler {
 	slots := int64(c.MaxAuditWrites)
-	return &Handler{cfg: c, operatorSlots: fair.NewPool(slots).WithoutReserve(), tenantSlots: fair.NewPool(slots)}
+	return &Handler{
+		cfg: c, exporter: rest.NewExporter(c.Log), operatorSlots: fair.NewPool(slots).WithoutReserve(), tenantSlots: fair.NewPool(slots),
+	}
 }
 
 // Wait blocks until all pending audit writes have finished.
@@ -86,7 +90,8 @@ func (h *Handler) reject(req *call.Request, err error) call.Response {
 
 // Routes returns this package's rows of the route table.
 func (h *Handler) Routes() []call.Action {
-	return slices.Concat(h.clusterRoutes(), h.overviewRoutes(), h.keyRoutes(), h.auditRoutes(), h.webhookRoutes(), pageRoutes(h.cfg.OpenAPI))
+	return slices.Concat(h.clusterRoutes(), h.overviewRoutes(), h.keyRoutes(), h.auditRoutes(), h.webhookRoutes(), h.usageRoutes(),
+		pageRoutes(h.cfg.OpenAPI))
 }
 
 // handlerFunc serves a request at the node that received it.

@@ -26,6 +26,7 @@ var notAudited = map[string]bool{
 	"audit": true, "audit_count": true, "whatsmeow_lid_map": true, "whatsmeow_version": true,
 	"settings": true, "outbox_queues": true, "outbox_files": true, "outbox_item_files": true, "erasures": true,
 	"link_tokens": true, "search_terms": true, "message_counts": true,
+	"usage_progress": true, "usage_cursors": true, "usage_days": true, "usage_placeholders": true, // any node counts usage
 }
 
 const auditSetup = `

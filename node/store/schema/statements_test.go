@@ -250,6 +250,12 @@ var exemptWrites = map[string]int{
 	"overview.addCountsSQL": 1,
 	"overview.addTotalsSQL": 1,
 
+	// Usage depends only on committed events, and a cursor passes each of them once.
+	"traffic.lockProgressSQL": 1,
+	"traffic.putProgressSQL":  1,
+	"traffic.addCursorsSQL":   1,
+	"traffic.moveCursorsSQL":  1,
+
 	// Backups concern the whole store.
 	"dump.Backups.Resume":            1,
 	"eventlog.SkipAfterRestore":      1,

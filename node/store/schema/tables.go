@@ -101,6 +101,15 @@ var Tables = []Table{
 	{Name: "message_counts", Key: "cliente, slot", Account: "cliente", Bounded: true, ErasedBy: cascade,
 		Person: None, Number: None, Content: None},
 
+	// Usage.
+	{Name: "usage_progress", Key: "id", Shared: "the time up to which messages are counted", Bounded: true},
+	{Name: "usage_cursors", Key: "cliente", Account: "cliente", Bounded: true, Kept: "reports find deleted accounts here",
+		Person: None, Number: None, Content: None},
+	{Name: "usage_days", Key: "cliente, day, deleted_at", Account: "cliente", Kept: "the last invoice comes after the deletion",
+		Person: None, Number: None, Content: None, Expiry: Expiry{Column: "ends_at", Age: account.TrafficRetention}},
+	{Name: "usage_placeholders", Key: "cliente, message_id", Account: "cliente", ErasedBy: trigger,
+		Person: None, Number: None, Content: None, Expiry: Expiry{Column: "created_at", Age: account.TrafficRetention}},
+
 	// The app state that accounts follow.
 	{Name: "collections", Key: "cliente, name", Account: "cliente", Bounded: true, ErasedBy: cascade,
 		Person: None, Number: Fate{By: trigger}, Content: None, Plain: []string{"hash"}},

@@ -134,6 +134,7 @@ export default {
   "Unlink the phone from {name}?": "¿Desvincular el teléfono de {name}?",
   "Unlinked from {from} to {to}.": "Desvinculada desde {from} hasta {to}.",
   "Until {time}": "Hasta {time}",
+  "Usage": "Uso",
   "Valid for": "Válida por",
   "Webhooks": "Webhooks",
   "WhatsApp connection": "Conexión con WhatsApp",

@@ -19,6 +19,7 @@ const allTabs = [
   {name: "outbox", label: t("Outbox|tab"), scopes: ["read", "send"]},
   {name: "batches", label: t("Batches"), scopes: ["read"]},
   {name: "optouts", label: t("Opt-outs"), scopes: ["read"], whileSuspended: true},
+  {name: "usage", label: t("Usage"), scopes: ["read"]},
   {name: "webhooks", label: t("Webhooks"), scopes: ["webhooks"]},
   {name: "settings", label: t("Settings|tab"), scopes: ["control"]},
   {name: "plan", label: t("Plan"), scopes: ["read"], whileSuspended: true},

@@ -112,3 +112,10 @@ export const sleep = (ms, signal) => new Promise(resolve => {
   const timer = setTimeout(done, ms);
   signal?.addEventListener("abort", done);
 });
+
+/** save downloads a response as a file. @param {string} filename @param {Parameters<typeof download>} args */
+export async function save(filename, ...args) {
+  const url = URL.createObjectURL(await download(...args));
+  Object.assign(document.createElement("a"), {href: url, download: filename}).click();
+  setTimeout(() => URL.revokeObjectURL(url), 60_000); // the browser reads the file after the click has returned
+}

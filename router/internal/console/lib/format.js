@@ -3,7 +3,8 @@ import {language, t} from "./i18n.js";
 
 /** @typedef {string | number | Date} Moment An RFC 3339 time, milliseconds since the epoch, or a date. */
 
-const locale = navigator.language.toLowerCase().startsWith(language) ? Intl.NumberFormat.supportedLocalesOf(validLocale()) : language;
+export const locale =
+  navigator.language.toLowerCase().startsWith(language) ? Intl.NumberFormat.supportedLocalesOf(validLocale()) : language;
 
 /** validLocale returns the browser's locale, unless Intl rejects it, as it does with "en-US@posix". */
 function validLocale() {

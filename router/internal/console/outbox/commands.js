@@ -1,5 +1,5 @@
 // Commands for many outbox items, which the outbox and the batches both offer.
-import {download, request} from "../lib/api.js";
+import {request, save} from "../lib/api.js";
 import {formatCount} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {confirm, toast} from "../lib/ui.js";
@@ -27,8 +27,4 @@ export const csvDownloads = (cliente, filter) => [
 ];
 
 /** saveCSV downloads the items that match a filter. @param {string} cliente @param {Record<string, string>} filter */
-async function saveCSV(cliente, filter) {
-  const url = URL.createObjectURL(await download("outbox", {cliente, query: {...filter, format: "csv"}}));
-  Object.assign(document.createElement("a"), {href: url, download: `${filter.tag || "outbox"}.csv`}).click();
-  setTimeout(() => URL.revokeObjectURL(url), 60_000); // the browser reads the file after the click has returned
-}
+const saveCSV = (cliente, filter) => save(`${filter.tag || "outbox"}.csv`, "outbox", {cliente, query: {...filter, format: "csv"}});

@@ -1,20 +1,33 @@
-// The chart of messages per hour. The bars are a stretched SVG, and the labels are HTML, so that text keeps its size at any width.
+// The chart of messages over time. The bars are a stretched SVG, and the labels are HTML, so that text keeps its size at any width.
 import {formatClock, formatCount} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {Card} from "../lib/ui.js";
 
-/** @typedef {import("#api").HourlyMessages} Hour */
+/**
+ * @typedef {{name: string, label: string, tone: string}} Series
+ * @typedef {{label: string, tick: string, counts: number[]}} Period It has a count for each series. Its tick on the axis may be empty.
+ * @typedef {object} ChartProps
+ * @property {Series[]} series There are three. The second is stacked on the first, and the third stands beside them.
+ * @property {Period[]} periods
+ * @property {{range: string, unit: string, table: string, empty: string, summary: (totals: number[]) => string}} texts
+ */
 
-/** @type {{name: "sent" | "failed" | "received", label: string, tone: string}[]} */
-const series = [
+const hourlySeries = [
   {name: "sent", label: t("Sent|messages"), tone: "info"},
   {name: "failed", label: t("Failed|messages"), tone: "bad"},
   {name: "received", label: t("Received|messages"), tone: "good"},
 ];
 
-// In the SVG's units, an hour is 10 wide and the chart is 100 high.
-const hourWidth = 10, barWidth = 3.4, height = 100, minBarHeight = 1.2;
+/** @type {ChartProps["texts"]} */
+const hourlyTexts = {
+  range: t("Last 24 hours"), unit: t("Hour"), table: t("Messages per hour"), empty: t("No messages in the last 24 hours"),
+  summary: ([sent, failed, received]) =>
+    t("Messages per hour. In the last 24 hours, {sent} were sent, {failed} failed and {received} were received.", {sent, failed, received}),
+};
+
+// In the SVG's units, a period is 10 wide and the chart is 100 high.
+const periodWidth = 10, barWidth = 3.4, height = 100, minBarHeight = 1.2;
 
 /** axisMax returns a round, even number of at least n, so that the middle line has a whole number too. @param {number} n */
 function axisMax(n) {
@@ -23,39 +36,44 @@ function axisMax(n) {
   return Math.round(unit * (steps.find(step => step * unit >= n) ?? 10));
 }
 
-/** @param {Hour} h */
-const rangeOf = h => `${formatClock(h.hour)}–${formatClock(Date.parse(h.hour) + 3600000)}`;
-
-/** @param {{hours: Hour[]}} props */
+/** @param {{hours: import("#api").HourlyMessages[]}} props */
 export function Messages({hours}) {
+  const periods = hours.map((h, i) => ({
+    label: `${formatClock(h.hour)}–${formatClock(Date.parse(h.hour) + 3600000)}`,
+    tick: i % 4 === 2 ? formatClock(h.hour) : "",
+    counts: [h.sent, h.failed, h.received],
+  }));
+  return html`<${ChartCard} series=${hourlySeries} periods=${periods} texts=${hourlyTexts} />`;
+}
+
+/** ChartCard shows totals, bars and a table. @param {ChartProps} props */
+export function ChartCard({series, periods, texts}) {
   const [pointed, setPointed] = useState(-1);
-  const totals = {sent: 0, failed: 0, received: 0};
-  for (const h of hours) for (const {name} of series) totals[name] += h[name];
-  const figures = hours[pointed] ?? totals;
-  const summary = t("Messages per hour. In the last 24 hours, {sent} were sent, {failed} failed and {received} were received.", totals);
-  return html`<${Card} id="messages" title=${t("Messages")} description=${hours[pointed] ? rangeOf(hours[pointed]) : t("Last 24 hours")}>
+  const totals = series.map((_, i) => periods.reduce((sum, p) => sum + p.counts[i], 0));
+  const figures = periods[pointed]?.counts ?? totals;
+  return html`<${Card} id="messages" title=${t("Messages")} description=${periods[pointed]?.label ?? texts.range}>
     <dl class="overview-legend">
-      ${series.map(s => html`<div class=${s.tone}>
-        <dt class="overview-label">${s.label}</dt><dd id="total-${s.name}" class="overview-figure">${formatCount(figures[s.name])}</dd>
+      ${series.map((s, i) => html`<div class=${s.tone}>
+        <dt class="overview-label">${s.label}</dt><dd id="total-${s.name}" class="overview-figure">${formatCount(figures[i])}</dd>
       </div>`)}
     </dl>
-    <${Chart} hours=${hours} summary=${summary} pointed=${pointed} onPoint=${setPointed} />
+    <${Chart} ...${{series, periods, texts, pointed}} summary=${texts.summary(totals)} onPoint=${setPointed} />
     <details class="overview-table">
       <summary>${t("Show as a table")}</summary>
-      <table aria-label=${t("Messages per hour")}>
-        <thead><tr><th scope="col">${t("Hour")}</th>${series.map(s => html`<th scope="col">${s.label}</th>`)}</tr></thead>
-        <tbody>${[...hours].reverse().map(h => html`<tr key=${h.hour}>
-          <th scope="row">${rangeOf(h)}</th>${series.map(s => html`<td>${formatCount(h[s.name])}</td>`)}
+      <table aria-label=${texts.table}>
+        <thead><tr><th scope="col">${texts.unit}</th>${series.map(s => html`<th scope="col">${s.label}</th>`)}</tr></thead>
+        <tbody>${[...periods].reverse().map(p => html`<tr>
+          <th scope="row">${p.label}</th>${p.counts.map(n => html`<td>${formatCount(n)}</td>`)}
         </tr>`)}</tbody>
       </table>
     </details>
   <//>`;
 }
 
-/** @param {{hours: Hour[], summary: string, pointed: number, onPoint: (i: number) => void}} props */
-function Chart({hours, summary, pointed, onPoint}) {
-  const highest = Math.max(...hours.map(h => Math.max(h.sent + h.failed, h.received)));
-  const max = axisMax(highest), width = hours.length * hourWidth;
+/** @param {ChartProps & {summary: string, pointed: number, onPoint: (i: number) => void}} props */
+function Chart({series, periods, texts, summary, pointed, onPoint}) {
+  const highest = Math.max(...periods.map(({counts: [lower, upper, beside]}) => Math.max(lower + upper, beside)));
+  const max = axisMax(highest), width = periods.length * periodWidth;
   /** sizeOf keeps even a single failure visible. @param {number} n */
   const sizeOf = n => n && Math.max(minBarHeight, n / max * height);
   /** @param {string} tone @param {number} x @param {number} n @param {number} [below] */
@@ -65,19 +83,19 @@ function Chart({hours, summary, pointed, onPoint}) {
     <div class="overview-y" aria-hidden="true">${[max, max / 2, 0].map(n => html`<span>${formatCount(n)}</span>`)}</div>
     <svg viewBox="0 0 ${width} ${height}" preserveAspectRatio="none" role="img" aria-label=${summary} onPointerLeave=${() => onPoint(-1)}>
       <path class="overview-grid" d=${[0, height / 2, height].map(y => `M0 ${y}H${width}`).join("")} />
-      ${hours.map((h, i) => {
-        const middle = (i + 0.5) * hourWidth;
-        return html`<g key=${h.hour} onPointerEnter=${() => onPoint(i)}>
-          <rect class="overview-hour ${i === pointed ? "pointed" : ""}" x=${i * hourWidth} width=${hourWidth} height=${height} />
-          ${bar("info", middle - barWidth - 0.2, h.sent)}
-          ${bar("bad", middle - barWidth - 0.2, h.failed, h.sent)}
-          ${bar("good", middle + 0.2, h.received)}
+      ${periods.map(({counts: [lower, upper, beside]}, i) => {
+        const middle = (i + 0.5) * periodWidth;
+        return html`<g onPointerEnter=${() => onPoint(i)}>
+          <rect class="overview-hour ${i === pointed ? "pointed" : ""}" x=${i * periodWidth} width=${periodWidth} height=${height} />
+          ${bar(series[0].tone, middle - barWidth - 0.2, lower)}
+          ${bar(series[1].tone, middle - barWidth - 0.2, upper, lower)}
+          ${bar(series[2].tone, middle + 0.2, beside)}
         </g>`;
       })}
     </svg>
-    ${highest === 0 && html`<p class="overview-none muted">${t("No messages in the last 24 hours")}</p>`}
+    ${highest === 0 && html`<p class="overview-none muted">${texts.empty}</p>`}
     <div class="overview-x" aria-hidden="true">
-      ${hours.map((h, i) => html`<span>${i % 4 === 2 && formatClock(h.hour)}</span>`)}
+      ${periods.map(p => html`<span>${p.tick}</span>`)}
     </div>
   </div>`;
 }

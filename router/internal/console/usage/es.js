@@ -1,0 +1,21 @@
+export default {
+  "Counted until {time}": "Último recuento: {time}",
+  "Day": "Día",
+  "Download CSV": "Descargar CSV",
+  "Download usage": "Descargar uso",
+  "From the phone": "Desde el teléfono",
+  "Last 30 days (UTC)": "Últimos 30 días (UTC)",
+  "Last 7 days": "Últimos 7 días",
+  "Messages per day": "Mensajes por día",
+  "Messages per day. In total: {sent} sent, {phone} from the phone and {received} received.":
+    "Mensajes por día. En total: {sent} enviados, {phone} desde el teléfono y {received} recibidos.",
+  "Month (UTC)": "Mes (UTC)",
+  "No messages": "Sin mensajes",
+  "No messages in the last 30 days": "Sin mensajes en los últimos 30 días",
+  "One row for each day": "Una fila por día",
+  "Received|messages": "Recibidos",
+  "Sent|messages": "Enviados",
+  "Separate with semicolons": "Separar con punto y coma",
+  "Silent for {n} days": "{n} días sin mensajes",
+  "The message counts of all your accounts.": "La cantidad de mensajes de todas las cuentas.",
+};
