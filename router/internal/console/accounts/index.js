@@ -7,6 +7,8 @@ import {t} from "../lib/i18n.js";
 import {html, useMemo, useRef, useState} from "../lib/preact.js";
 import {href, navigate} from "../lib/route.js";
 import {Async, Avatar, Badge, Button, Empty, PageHeader, SearchInput, Segmented, Table} from "../lib/ui.js";
+import {DownloadUsage} from "../usage/download.js";
+import {useTrafficColumn} from "../usage/recent.js";
 import {AccountCache} from "./cache.js";
 import {AddAccount, OpenAccount} from "./forms.js";
 
@@ -49,6 +51,7 @@ function AccountList({me, query}) {
   const rows = found.filter(filter.matches);
   const page = Math.max(0, Math.min(wantedPage, Math.ceil(rows.length / pageSize) - 1));
   const shown = rows.slice(page * pageSize, (page + 1) * pageSize);
+  const traffic = useTrafficColumn(me, shown);
   firstShown.current = page || search || filter.value ? shown[0]?.account.cliente_id ?? 1 : 1;
 
   /** @param {string} text @param {string} state */
@@ -68,7 +71,7 @@ function AccountList({me, query}) {
         onChange=${(/** @type {string} */ state) => select(search, state)} />
       <span class="muted" role="status">${!cache.isComplete && t("Loading accounts…")}</span>
     </div>
-    ${rows.length > 0 && html`<${Table} id="accounts" label=${t("Accounts")} columns=${columns} rows=${shown}
+    ${rows.length > 0 && html`<${Table} id="accounts" label=${t("Accounts")} columns=${[...columns, traffic]} rows=${shown}
       rowKey=${(/** @type {Row} */ row) => row.account.cliente_id} onKeyDown=${moveFocus} />`}
     ${!rows.length && cache.isComplete && html`<${Empty} icon="search" title=${t("No matching accounts")}
       action=${html`<${Button} onClick=${() => select("", "")}>${t("Show all accounts")}<//>`}>${t("Try another search or filter.")}<//>`}
@@ -77,7 +80,7 @@ function AccountList({me, query}) {
     ${t("An account is one WhatsApp number. Add an account, and then link a phone to send and receive messages.")}
   <//>`;
   return html`
-    <${PageHeader} title=${t("Accounts")}>${add}<//>
+    <${PageHeader} title=${t("Accounts")}><${DownloadUsage} me=${me} />${add}<//>
     <${Async} of=${{...loaded, data: cache.isComplete || cache.list.length ? cache.list : undefined}}>
       ${cache.list.length ? list : empty}
     <//>
