@@ -57,7 +57,7 @@ func (r *Router) newHandlers() {
 		Converters:     cfg.Converters,
 		BotPauses:      func() api.BotPauseStore { return cfg.Stores().BotPauses },
 		Retention:      func() time.Duration { return cfg.Stores().Retention },
-		HasKeys:        cfg.Keys.NamesAccount,
+		Keys:           cfg.Keys,
 		ActionByNumber: func(n uint8) *call.Action { return r.table.ByNumber(n) },
 		Settings:       func() api.SettingsStore { return cfg.Stores().Settings },
 		Plans:          func() api.PlanStore { return cfg.Stores().Plans },
@@ -106,7 +106,7 @@ func (r *Router) phone(ctx context.Context, c ownership.Cliente) (string, error)
 
 func (r *Router) bridgeStores() chatwoot.Stores { return r.cfg.Stores().Chatwoot }
 
-func (r *Router) bridgeKeyProblem(ctx context.Context, bridge *account.Chatwoot) (string, error) {
+func (r *Router) bridgeKeyProblem(ctx context.Context, bridge *account.Webhook) (string, error) {
 	return r.cfg.Keys.BridgeProblem(ctx, r.cfg.Stores().Revocations, bridge)
 }
 

@@ -76,6 +76,8 @@ type Snapshot struct {
 	RelinkedAt time.Time `json:"RelinkedAt,omitzero"`
 
 	Activity Activity `json:"Activity,omitzero"`
+
+	BannedUntil time.Time `json:"BannedUntil,omitzero"` // in DisconnectedBanned, the end of a temporary ban, if WhatsApp gave one
 }
 
 // LastOnline returns when the account was last connected. It returns the zero time if the account is connected or the

@@ -10,6 +10,7 @@ export default {
   "Account {n}": "Cuenta {n}",
   "Another program is using this account's credentials. Stop that program.":
     "Otro programa está usando las credenciales de esta cuenta. Detén ese programa.",
+  "Banned until {time}": "Bloqueada hasta: {time}",
   "Banned": "Bloqueada",
   "Batches about to expire: {n}": "Lotes por vencer: {n}",
   "Can't reach this node.": "No se puede conectar con este nodo.",
@@ -36,6 +37,7 @@ export default {
   "If it stays offline, WhatsApp will unlink it on {day}.": "Si sigue sin conexión, WhatsApp la desvinculará el {day}.",
   "If this device still appears under Linked devices on the phone, remove it there.":
     "Si este dispositivo aún aparece en Dispositivos vinculados, elimínalo desde el teléfono.",
+  "Invited": "Invitada",
   "Link a phone to start sending and receiving messages.": "Vincula un teléfono para empezar a enviar y recibir mensajes.",
   "Linking failed": "No vinculada",
   "Linking was interrupted by a node or network failure. Link the phone again.":
@@ -100,6 +102,8 @@ export default {
     "WhatsApp no deja que esta cuenta escriba ahí. Una persona debe escribir primero, y un grupo debe permitirlo.",
   "WhatsApp has banned or locked this number. Restart the account to link it again.":
     "WhatsApp bloqueó o suspendió este número. Reinicia la cuenta para volver a vincularla.",
+  "WhatsApp has banned this number temporarily. The account will reconnect automatically when the ban ends.":
+    "WhatsApp bloqueó este número temporalmente. La cuenta se reconectará automáticamente cuando termine el bloqueo.",
   "WhatsApp has temporarily blocked this account from starting chats.": "WhatsApp bloqueó temporalmente los chats nuevos de esta cuenta.",
   "WhatsApp is limiting this account": "WhatsApp está limitando esta cuenta",
   "WhatsApp never confirmed the message, so it may have arrived.": "WhatsApp nunca confirmó el mensaje, así que puede haber llegado.",
