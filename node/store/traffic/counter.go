@@ -6,6 +6,8 @@ package traffic
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"session-manager/node/store/database"
@@ -129,10 +131,10 @@ func (c *Counter) moveCursors(ctx context.Context, from, until int64) error {
 		return err
 	}
 
-	var clientes, sequences []int64
-	for cliente, sequence := range last {
-		clientes = append(clientes, cliente)
-		sequences = append(sequences, sequence)
+	clientes := slices.Sorted(maps.Keys(last))
+	var sequences []int64
+	for _, cliente := range clientes {
+		sequences = append(sequences, last[cliente])
 	}
 	if _, err := c.db.Exec(ctx, addCursorsSQL, clientes); err != nil {
 		return err
