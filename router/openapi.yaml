@@ -9093,6 +9093,7 @@ components:
           required: [losses]
           properties:
             losses: {$ref: "#/components/schemas/SuspensionLosses"}
+            warning: {type: string, description: Present if the suspended ID has no account.}
     SuspensionLosses:
       type: object
       description: When the suspension, or one that begins now, starts to lose something. `null` means never.

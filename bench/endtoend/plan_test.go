@@ -112,10 +112,12 @@ func TestTenantCannotShedAPlan(t *testing.T) {
 	f.want(200, "GET", "/session/limits", nil, `"send_pace_ms":3600000`, `"allowed":5,`)
 	f.want(429, "POST", "/send", textTo(f.ana, "too soon"), "RATE_LIMITED")
 
-	if status, text := f.call(f.nodes[0], "DELETE", "/session", nil); status != http.StatusNoContent {
-		t.Fatalf("DELETE /session: %d %s", status, text)
+	request, _ := f.newRequest(f.nodes[0], f.key, "DELETE", "/session", nil)
+	if response, text := f.roundTrip(request); !strings.Contains(response.Header.Get("X-Session-Error"), "PLAN_KEPT") {
+		t.Fatalf("DELETE /session: %s %v %s", response.Status, response.Header, text)
 	}
-	f.want(200, "GET", "/session/plan", nil, `"max_new_chats_per_day":5`)
+	f.asOperator("PATCH", "/session/plan", object{"suspended": true})
+	f.want(200, "GET", "/session/plan", nil, `"max_new_chats_per_day":5`, "No account has this ID")
 
 	f.asOperator("DELETE", "/keys/tenant", nil)
 	f.asOperator("DELETE", "/keys/assistant", nil)

@@ -31,6 +31,7 @@ const (
 	erasurePending       = "ERASURE_PENDING: the account is deleted, but some of its data is still being erased"
 	personErasurePending = "ERASURE_PENDING: the person's data is deleted, but copies in the database are still being erased"
 	keysNotRevoked       = "KEYS_NOT_REVOKED: API keys still name this ID; revoke them before you give it to someone else"
+	planKept             = "PLAN_KEPT: any plan of this ID still applies; revoke its keys, and repeat the request as an operator"
 )
 
 // Delete handles DELETE /session.
@@ -81,19 +82,37 @@ func withWarning(resp call.Response, warning string) call.Response {
 func (h *Handler) deleteAndCheckKeys(ctx context.Context, req *call.Request) call.Response {
 	resp := h.deleteIfExists(ctx, req)
 	isDeleted := resp.Status == http.StatusNoContent
-	hasKeys := h.Keys.NamesAccount(ctx, req.Cliente)
-	if isDeleted && hasKeys {
-		return withWarning(resp, keysNotRevoked)
-	}
-
-	// A tenant must not shed the plan by creating the account again, and the ID's next tenant must not inherit it.
-	if hasKeys || !req.HasScope(keys.Operator) || !isDeleted && resp.Status != http.StatusNotFound {
+	if !isDeleted && resp.Status != http.StatusNotFound {
 		return resp
 	}
-	switch found, err := h.removePlan(ctx, req); {
-	case err != nil:
-		return req.Reject(codes.StoreUnavailable, "The account is deleted, but its plan isn't; retry")
-	case found && !isDeleted:
+
+	hasKeys := h.Keys.NamesAccount(ctx, req.Cliente)
+	if isDeleted && hasKeys {
+		resp = withWarning(resp, keysNotRevoked)
+	}
+	return h.deletePlan(ctx, req, resp, !hasKeys && req.HasScope(keys.Operator))
+}
+
+// deletePlan keeps the ID's next tenant from inheriting a plan, or warns that they would. mayDelete is false if the current tenant could
+// shed the plan by creating the account again.
+func (h *Handler) deletePlan(ctx context.Context, req *call.Request, resp call.Response, mayDelete bool) call.Response {
+	store := h.Plans()
+	if store == nil {
+		return resp
+	}
+
+	plan, err := store.Plan(ctx, req.Cliente)
+	if err == nil && plan == (account.Plan{}) {
+		return resp
+	}
+	if err == nil && mayDelete {
+		_, err = store.ChangePlan(ctx, req.Cliente, req.AuditCaller(), func(plan *account.Plan) { *plan = account.Plan{} })
+	}
+
+	switch {
+	case err != nil, !mayDelete:
+		return withWarning(resp, planKept)
+	case resp.Status == http.StatusNotFound: // the plan was all that the ID had
 		return call.NoContent
 	}
 	return resp

@@ -99,10 +99,16 @@ func (h *Handler) planWithLosses(ctx context.Context, req *call.Request, plan ac
 	if retention := plan.Retention(h.Retention()); retention > 0 {
 		losses.EventsAt = rest.TimeOrNull(cmp.Or(plan.SuspendedAt, time.Now()).Add(retention))
 	}
+
+	var warning string
+	if exists, err := h.Exists(ctx, req.Cliente); plan.Suspended && err == nil && !exists {
+		warning = "No account has this ID, so the suspension applies only to a future one"
+	}
 	return call.JSON(http.StatusOK, struct {
 		planBody
-		Losses lossesBody `json:"losses"`
-	}{planOf(plan), losses})
+		Losses  lossesBody `json:"losses"`
+		Warning string     `json:"warning,omitempty"`
+	}{planOf(plan), losses, warning})
 }
 
 // changePlan handles PATCH /session/plan.
@@ -142,20 +148,6 @@ func (h *Handler) changePlan(ctx context.Context, req *call.Request) call.Respon
 	return resp
 }
 
-// removePlan deletes the plan of an account that has no owner, and reports whether it had one.
-func (h *Handler) removePlan(ctx context.Context, req *call.Request) (found bool, err error) {
-	store := h.Plans()
-	if store == nil {
-		return false, nil
-	}
-
-	_, err = store.ChangePlan(ctx, req.Cliente, req.AuditCaller(), func(plan *account.Plan) {
-		found = *plan != account.Plan{}
-		*plan = account.Plan{}
-	})
-	return found, err
-}
-
 // applyPlanPatch sets the fields that patch has. Its errors don't depend on plan.
 func (h *Handler) applyPlanPatch(plan *account.Plan, patch map[string]json.RawMessage) (err error) {
 	for name, value := range patch {
@@ -173,7 +165,7 @@ func (h *Handler) applyPlanPatch(plan *account.Plan, patch map[string]json.RawMe
 			plan.MinSendPaceMillis, err = parsePlanLimit(name, value, 0, account.MaxSendPace.Milliseconds())
 		case "max_new_chats_per_day":
 			plan.MaxNewChatsPerDay, err = parsePlanLimit(name, value, 1, maxPlanNewChats)
-		case "suspended_at", "losses": // callers may send a response back
+		case "suspended_at", "losses", "warning": // callers may send a response back
 		default:
 			err = fmt.Errorf("unknown field %q: use suspended, retention_seconds, storage_bytes, min_send_pace_ms or max_new_chats_per_day", name)
 		}
