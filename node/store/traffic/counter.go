@@ -8,6 +8,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"session-manager/node/store/database"
@@ -22,6 +23,10 @@ const (
 )
 
 const (
+	// isIdleSQL reports whether all events are counted. Progress beyond the time $1 must be rewritten, because the clock may have gone back.
+	isIdleSQL = `SELECT COALESCE((SELECT counted_until FROM usage_progress WHERE id = 1), 0)
+		BETWEEN COALESCE((SELECT MAX(created_at) FROM events), 0) AND $1`
+
 	lockProgressSQL = `INSERT INTO usage_progress (id, counted_until) VALUES (1, 0)
 		ON CONFLICT (id) DO UPDATE SET counted_until = usage_progress.counted_until RETURNING counted_until`
 	putProgressSQL = "UPDATE usage_progress SET counted_until = $1 WHERE id = 1"
@@ -45,6 +50,8 @@ const (
 // Counter counts and reports the messages of all accounts, on any node.
 type Counter struct {
 	db *database.Client
+	// idleUntil is the horizon at which this node last found nothing to count. It isn't stored, so that an idle node doesn't write.
+	idleUntil atomic.Int64
 }
 
 // NewCounter returns a Counter for db.
@@ -78,11 +85,16 @@ func (c *Counter) CountBatch(ctx context.Context) (hasMore bool, err error) {
 	defer cancel()
 
 	var from, until, horizon int64
+	var isIdle bool
 	err = c.db.DoTxn(ctx, nil, func(ctx context.Context) (err error) {
-		if err := c.db.QueryRow(ctx, lockProgressSQL).Scan(&from); err != nil {
+		if horizon, err = c.horizon(ctx); err != nil {
 			return err
 		}
-		if horizon, err = c.horizon(ctx); err != nil {
+		if err := c.db.QueryRow(ctx, isIdleSQL, horizon).Scan(&isIdle); err != nil || isIdle {
+			return err
+		}
+
+		if err := c.db.QueryRow(ctx, lockProgressSQL).Scan(&from); err != nil {
 			return err
 		}
 		if err := c.db.QueryRow(ctx, batchEndSQL, from, batchSize, horizon).Scan(&until); err != nil {
@@ -96,6 +108,10 @@ func (c *Counter) CountBatch(ctx context.Context) (hasMore bool, err error) {
 		_, err = c.db.Exec(ctx, putProgressSQL, until)
 		return err
 	})
+	if err == nil && isIdle {
+		c.idleUntil.Store(horizon)
+		return false, nil
+	}
 	return err == nil && until < horizon, c.db.WrapError(err)
 }
 

@@ -178,6 +178,20 @@ func TestBacklogIsCountedInBatches(t *testing.T) {
 	})
 }
 
+func TestIdleCountAdvancesWithoutWriting(t *testing.T) {
+	onBoth(t, func(f *fixture) {
+		const progressSQL = "SELECT counted_until FROM usage_progress"
+		f.add(1, "message a/1")
+		f.count()
+		before := storetest.Column(f.t, f.Store, progressSQL)
+
+		f.count()
+		if after := storetest.Column(f.t, f.Store, progressSQL); !slices.Equal(before, after) {
+			f.t.Errorf("the stored progress changed from %v to %v", before, after)
+		}
+	})
+}
+
 func TestCountWaitsForAnEventThatCommitsLate(t *testing.T) {
 	onBoth(t, func(f *fixture) {
 		if f.DB.Kind() == "sqlite" {

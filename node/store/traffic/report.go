@@ -23,7 +23,7 @@ const reportSQL = `SELECT cliente, deleted_at, CASE WHEN $4::boolean THEN day * 
 func (c *Counter) CountedUntil(ctx context.Context) (time.Time, error) {
 	var micros int64
 	err := c.db.QueryRow(ctx, "SELECT COALESCE((SELECT counted_until FROM usage_progress WHERE id = 1), 0)").Scan(&micros)
-	return database.FromMicros(micros), c.db.WrapError(err)
+	return database.FromMicros(max(micros, c.idleUntil.Load())), c.db.WrapError(err)
 }
 
 // Accounts returns the IDs of all accounts that have ever had a message, in order. That includes deleted ones.
