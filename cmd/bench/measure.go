@@ -37,6 +37,7 @@ type measureCommand struct {
 	Send        sessions.Send        `embed:"" prefix:"send-" group:"send"`
 	Receive     sessions.Receive     `embed:"" prefix:"receive-" group:"receive"`
 	ReceiveCost costs.ReceiveCost    `embed:"" prefix:"receive-cost-" group:"receive-cost"`
+	TurnCost    costs.TurnCost       `embed:"" prefix:"turn-cost-" group:"turn-cost"`
 	IndexCost   costs.IndexCost      `embed:"" prefix:"index-cost-" group:"index-cost"`
 	Encryption  costs.Encryption     `embed:"" prefix:"encryption-" group:"encryption"`
 	Files       sessions.Files       `embed:"" prefix:"files-" group:"files"`
@@ -83,7 +84,7 @@ type measureCommand struct {
 // scenarios returns all scenarios in the order in which they run.
 func (c *measureCommand) scenarios() []measure.Scenario {
 	return []measure.Scenario{&c.Turn, &c.Status, &c.Send, &c.Cloud, &c.Files, &c.FilesMemory, &c.FilesTexts, &c.FilesCPU, &c.FilesFaults,
-		&c.Conversions, &c.Groups, &c.Receive, &c.ReceiveCost, &c.IndexCost, &c.Webhook, &c.Events, &c.History,
+		&c.Conversions, &c.Groups, &c.Receive, &c.ReceiveCost, &c.TurnCost, &c.IndexCost, &c.Webhook, &c.Events, &c.History,
 		&c.OutboxDelay, &c.OutboxDrain, &c.OutboxBurst,
 		&c.OutboxIdle, &c.Start, &c.Idle, &c.Rest, &c.Against, &c.Failover, &c.Handoff, &c.Scale, &c.Usage, &c.Waits, &c.Takeover, &c.MassStart,
 		&c.Neighbors, &c.Tenants, &c.Conversations, &c.Encryption, &c.Placement, &c.Soak}

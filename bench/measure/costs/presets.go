@@ -81,6 +81,28 @@ func (p *Former) Run(ctx context.Context, env measure.Env, into *report.Scenario
 	return compare(ctx, env, into, append(trials, threeNodes(size(env, p.Cluster, 30), failover))...)
 }
 
+// TurnCost is the preset for the CPU of a conversation turn alone, which is the quickest comparison of two builds.
+type TurnCost struct {
+	Stores   []string      `default:"sqlite,postgres" help:"Databases to test."`
+	Clientes int           `default:"50" help:"Number of accounts."`
+	Rate     int           `default:"50" help:"Turns per second."`
+	For      time.Duration `default:"10s" help:"Duration of a round."`
+}
+
+// Name implements [measure.Scenario].
+func (*TurnCost) Name() string { return "turn-cost" }
+
+// About implements [measure.Scenario].
+func (*TurnCost) About() string { return "CPU per conversation turn, and Postgres's share of it." }
+
+// Run implements [measure.Scenario].
+func (p *TurnCost) Run(ctx context.Context, env measure.Env, into *report.Scenario) error {
+	if min(p.Clientes, p.Rate) <= 0 || p.For < time.Second {
+		return errors.New("--turn-cost-clientes and --turn-cost-rate must be positive, and --turn-cost-for at least 1s")
+	}
+	return compare(ctx, env, into, onStores(p.Stores, size(env, p.Clientes, 10), turns(p.Rate, size(env, p.For, 2*time.Second)))...)
+}
+
 // ReceiveCost is the preset for the CPU and the database round trips of a received message.
 type ReceiveCost struct {
 	Clientes int           `default:"100" help:"Number of accounts in the CPU measurements."`
