@@ -145,7 +145,12 @@ services:
   postgres:
     image: postgres:15
     restart: unless-stopped
-    command: [postgres, -c, max_connections=300] # 20 per node, enough for --scale node=14
+    command: # deploy/docs/postgres.md#tuning gives the reasons
+      - postgres
+      - --max_connections=300 # 20 per node, enough for --scale node=14
+      - --shared_buffers=256MB # a quarter of mem_limit
+      - --wal_compression=lz4
+      - --checkpoint_timeout=15min
     environment:
       POSTGRES_USER: session_manager
       POSTGRES_DB: session_manager

@@ -11,6 +11,7 @@ as_postgres() { runuser -u postgres -- "$@"; }
 
 configure() {
     for setting in "listen_addresses *" "synchronous_standby_names ANY 1 ($others)" "primary_conninfo $primary" \
+        "shared_buffers 256MB" "wal_compression lz4" \
         "wal_receiver_timeout 5s" "wal_keep_size 1GB"; do # how far a disconnected standby may fall behind
         pg_conftool "$version" "$name" set "${setting%% *}" "${setting#* }"
     done

@@ -60,3 +60,6 @@ bootstrap:
         # With the default of a minute, a dead machine would look connected, and delay a switchover, for that long.
         wal_receiver_timeout: 10s
         wal_sender_timeout: 10s
+        # docs/postgres.md#tuning gives the reasons for these.
+        shared_buffers: 256MB
+        wal_compression: lz4
