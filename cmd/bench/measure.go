@@ -120,6 +120,7 @@ func (c *measureCommand) Run(ctx context.Context, log *slog.Logger) error {
 
 type renderCommand struct {
 	File   string   `arg:"" type:"existingfile" help:"Path of the report.json to render."`
+	Update string   `type:"existingfile" placeholder:"FILE" help:"Replace the scenarios that this report.json has, and keep the others."`
 	Beside []string `type:"existingfile" placeholder:"FILE,..." help:"${beside}"`
 	Out    string   `required:"" xor:"out" type:"path" placeholder:"DIR" help:"Write report.md, report.json and the plots to this directory."`
 	Into   string   `required:"" xor:"out" type:"existingfile" placeholder:"README" help:"${into}"`
@@ -130,6 +131,15 @@ func (c *renderCommand) Run() error {
 	r, err := report.Read(c.File)
 	if err != nil {
 		return err
+	}
+	if c.Update != "" {
+		later, err := report.Read(c.Update)
+		if err != nil {
+			return err
+		}
+		if err := r.Update(later); err != nil {
+			return err
+		}
 	}
 	if len(c.Beside) > 0 {
 		others := make([]*report.Report, len(c.Beside))

@@ -42,6 +42,26 @@ func newFixture(ctx context.Context, env measure.Env, cfg testbed.Config, accoun
 	return f, nil
 }
 
+// newUsedFixture is like newFixture, for accounts that have stored what use says.
+func newUsedFixture(ctx context.Context, env measure.Env, cfg testbed.Config, accounts int, use testbed.Use) (*fixture, error) {
+	if use == (testbed.Use{}) {
+		return newFixture(ctx, env, cfg, accounts)
+	}
+
+	f, err := newFixture(ctx, env, cfg, 0)
+	if err != nil {
+		return nil, err
+	}
+	f.accounts = accounts
+	if err = f.SeedUsedAccounts(ctx, accounts, use); err == nil {
+		err = f.Exec(ctx, "ANALYZE", "CHECKPOINT")
+	}
+	if err != nil {
+		return nil, f.CloseAfter(err)
+	}
+	return f, nil
+}
+
 // killNodes kills all nodes at once, so that none begins a takeover, and waits until the emulator has closed their connections.
 func (f *fixture) killNodes(ctx context.Context) error {
 	for _, n := range f.Nodes() {

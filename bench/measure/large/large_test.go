@@ -36,9 +36,13 @@ func TestTakeover(t *testing.T) {
 }
 
 func TestWaits(t *testing.T) {
-	f := measuretest.Run(t, &built, &Waits{Clientes: 30, Rate: 50, Steady: time.Second})
+	f := measuretest.Run(t, &built, &Waits{
+		Clientes: 30, Rate: 50, Steady: time.Second, Contacts: 30, Chats: 10, Groups: 2, Messages: 600, Hashes: 100,
+	})
+	f.WantPositive(1, "size of a used account in Postgres"+own, "frozen machine: longest wait of a send, used relative to new accounts"+own)
 	f.WantPositive(1, "frozen machine: longest wait of a send"+ratio, "frozen machine: longest wait on the other nodes"+own)
 	for _, prefix := range []string{"killed process: ", "frozen machine: ", "rolling restart: "} {
+		f.WantPositive(1, prefix+"incoming messages"+own, usedPrefix+prefix+"incoming messages"+own) // only those for accounts that move
 		f.WantPositive(1, prefix+"accepted sends"+own, prefix+"time until all are READY"+ratio)
 		wantTotal(t, f, 0, prefix+"sends that were never accepted", prefix+"lost messages", prefix+"duplicated messages")
 	}

@@ -55,7 +55,8 @@ func (t *Takeover) Run(ctx context.Context, env measure.Env, into *report.Scenar
 		accounts = min(accounts, 300)
 	}
 
-	return compareFaults(ctx, env, into, accounts, func(c *takeoverCluster, record releases.Record) error {
+	return compareFaults(ctx, env, into, accounts, []testbed.Use{{}}, func(clusters []*takeoverCluster, record releases.Record) error {
+		c := clusters[0]
 		c.FirstNode().SetExtraArgs("--start-rate", "0") // the victim gets its accounts back sooner, and takes no part in the measurement
 		for _, name := range t.Cases {
 			rates := t.Rate
@@ -68,7 +69,7 @@ func (t *Takeover) Run(ctx context.Context, env measure.Env, into *report.Scenar
 				}
 			}
 		}
-		return nil
+		return c.killNodes(ctx)
 	})
 }
 
@@ -78,7 +79,7 @@ func (c *takeoverCluster) kill(ctx context.Context, name string, rate int, recor
 		return err
 	}
 	survivors := c.Client(c.FirstNode())
-	load := c.newLoad(func() *cluster.Client { return survivors }, rate)
+	load := c.newLoad(func() *cluster.Client { return survivors }, rate, 0)
 	var polls sync.WaitGroup
 	var failedPolls atomic.Int64
 

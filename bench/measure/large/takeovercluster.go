@@ -23,32 +23,33 @@ type takeoverCluster struct {
 	random   *rand.Rand
 	friends  []string
 	affected []ownership.Cliente // the accounts that the ring places on the victim
-	allSend  bool                // the other accounts send too
+	allSend  bool                // the other accounts send too, and all receive
 	loads    int                 // keeps texts unique
 }
 
-// compareFaults runs a round function for each build in turn, on a cluster of three nodes.
+// compareFaults runs a round function for each build in turn. A build has a cluster of three nodes for each of uses. The function must
+// leave their nodes stopped.
 func compareFaults(
-	ctx context.Context, env measure.Env, into *report.Scenario, accounts int, round func(*takeoverCluster, releases.Record) error,
+	ctx context.Context, env measure.Env, into *report.Scenario, accounts int, uses []testbed.Use,
+	round func([]*takeoverCluster, releases.Record) error,
 ) (err error) {
-	clusters := make(map[string]*takeoverCluster)
+	clusters := make(map[string][]*takeoverCluster)
 	for _, program := range releases.Programs(env) {
 		env.Step(0, 1, "creating accounts, "+releases.Name(program))
-		c := &takeoverCluster{random: rand.New(rand.NewPCG(env.Seed, 0))}
-		if c.fixture, err = newFixture(ctx, env, testbed.Config{Nodes: 3, Program: program, Paced: true}, accounts); err != nil {
-			return err
+		for _, use := range uses {
+			c := &takeoverCluster{random: rand.New(rand.NewPCG(env.Seed, 0))}
+			if c.fixture, err = newUsedFixture(ctx, env, testbed.Config{Nodes: 3, Program: program, Paced: true}, accounts, use); err != nil {
+				return err
+			}
+			defer func() { err = c.CloseAfter(err) }()
+			clusters[program] = append(clusters[program], c)
 		}
-		defer func() { err = c.CloseAfter(err) }()
-		clusters[program] = c
 	}
 
 	err = releases.Compare(env, into, releases.Trial{Name: into.Name, Run: func(program string, record releases.Record) error {
-		if err := round(clusters[program], record); err != nil {
-			return err
-		}
-		return clusters[program].killNodes(ctx)
+		return round(clusters[program], record)
 	}})
-	into.Highlight("accounts of the failed node", "", float64(len(clusters[""].affected)))
+	into.Highlight("accounts of the failed node", "", float64(len(clusters[""][0].affected)))
 	into.Note("Each account has sent to its recipient before. Sends go to random accounts through the nodes that work, and don't wait " +
 		"for each other. A wait includes retries.")
 	return err
@@ -143,6 +144,19 @@ func (c *takeoverCluster) warmUp(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+
+	if c.allSend {
+		if err := c.AwaitQuiet(ctx); err != nil {
+			return err
+		}
+		err = forEach(ctx, c.senders(), func(account ownership.Cliente) error {
+			_, err := c.Emulator.SendMessage(ctx, c.friendOf(account), testbed.ProductNumber(account), "warm-up")
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
 	return c.Exec(ctx, "VACUUM ANALYZE") // otherwise Postgres would plan for empty tables until autovacuum runs
 }
 
@@ -151,7 +165,7 @@ func (c *takeoverCluster) friendOf(account ownership.Cliente) string {
 }
 
 // newLoad returns a load that sends from random senders. Both builds get the same sequence.
-func (c *takeoverCluster) newLoad(through func() *cluster.Client, rate int) *workload.Load {
+func (c *takeoverCluster) newLoad(through func() *cluster.Client, rate, incomingRate int) *workload.Load {
 	c.loads++
 	senders := c.senders()
 	sequence := make([]ownership.Cliente, 60*rate) // the load repeats it if a fault lasts over a minute
@@ -164,6 +178,8 @@ func (c *takeoverCluster) newLoad(through func() *cluster.Client, rate int) *wor
 		Outgoing: func(account ownership.Cliente, n int) workload.Message {
 			return workload.Message{Phone: c.friendOf(account), Text: fmt.Sprintf("text-%d-%d", c.loads, n)}
 		},
+		IncomingEvery: workload.Every(incomingRate),
+		Incoming:      func(account ownership.Cliente, _ int) workload.Message { return c.incoming(account) },
 	})
 }
 

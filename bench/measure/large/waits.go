@@ -19,19 +19,33 @@ import (
 )
 
 // Waits measures how long callers wait when a node fails or restarts in steady traffic. Unlike in the fault scenarios, the database has no
-// audit triggers and no send is a first message.
+// audit triggers and no send is a first message. A cluster of new accounts and one of used accounts take turns.
 type Waits struct {
 	Clientes int           `default:"300" help:"Number of accounts on the three nodes."`
 	Rate     int           `default:"50" help:"Sends per second, over all accounts."`
 	Steady   time.Duration `default:"3s" help:"Duration of the traffic before each fault."`
+	Incoming int           `default:"25" help:"Incoming messages per second, over all accounts."`
+
+	Contacts int `default:"3000" help:"Contacts of a used account."`
+	Chats    int `default:"300" help:"Private chats of a used account."`
+	Groups   int `default:"30" help:"Groups of a used account, with 50 to 500 members."`
+	Messages int `default:"20000" help:"Stored messages of a used account."`
+	Hashes   int `default:"20000" help:"Hashes of received messages that a used account has stored."`
 }
+
+const (
+	usedPrefix = "used accounts, "
+	// maxUsedRatio is the target for the longest wait with used accounts, relative to new ones.
+	maxUsedRatio = 1.5
+)
 
 // Name implements [measure.Scenario].
 func (w *Waits) Name() string { return "waits" }
 
 // About implements [measure.Scenario].
 func (w *Waits) About() string {
-	return "How long sends wait in steady traffic when one of three nodes is killed, when its machine freezes, and when all restart in turn."
+	return "How long sends wait in steady traffic when one of three nodes is killed, when its machine freezes, and when all restart in turn. " +
+		"Accounts are new unless a figure says that they are used."
 }
 
 // A fault disturbs a cluster, and returns when all accounts are READY again.
@@ -55,21 +69,64 @@ func (w *Waits) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 	if w.Rate <= 0 {
 		return errors.New("--waits-rate must be positive")
 	}
+	use := testbed.Use{Contacts: w.Contacts, Chats: w.Chats, Groups: w.Groups, Messages: w.Messages, Hashes: w.Hashes}
+	if err := use.Check(); err != nil {
+		return err
+	}
+
 	accounts := w.Clientes
 	if env.Quick {
 		env.Rounds = 1
 		accounts = min(accounts, 30)
 	}
 
-	return compareFaults(ctx, env, into, accounts, func(c *takeoverCluster, record releases.Record) error {
+	into.Highlight("stored messages of a used account", "", float64(w.Messages))
+	rounds := make(map[*takeoverCluster]int)
+	return compareFaults(ctx, env, into, accounts, []testbed.Use{{}, use}, func(clusters []*takeoverCluster, record releases.Record) error {
+		round := rounds[clusters[0]]
+		rounds[clusters[0]]++
+		return w.runRound(ctx, round, clusters[0], clusters[1], record)
+	})
+}
+
+// runRound runs all faults in both clusters, and compares their longest waits.
+func (w *Waits) runRound(ctx context.Context, round int, fresh, used *takeoverCluster, record releases.Record) error {
+	if round == 0 {
+		all, withoutMessages, err := used.UsedSize(ctx)
+		if err != nil {
+			return err
+		}
+		const name = "size of a used account in Postgres"
+		record(releases.Figure{Name: name, Unit: "MB", Main: true}, float64(all)/1e6/float64(used.accounts))
+		record(releases.Figure{Name: name + ", without messages", Unit: "MB", Main: true}, float64(withoutMessages)/1e6/float64(used.accounts))
+	}
+
+	values := make(map[string]float64)
+	runFaults := func(c *takeoverCluster, prefix string) error {
 		c.allSend = true
 		for _, f := range faults {
-			if err := w.measure(ctx, c, f, record); err != nil {
-				return fmt.Errorf("%s: %w", f.name, err)
+			err := w.measure(ctx, c, f, func(figure releases.Figure, value float64) {
+				figure.Name = prefix + figure.Name
+				values[figure.Name] = value
+				record(figure, value)
+			})
+			if err != nil {
+				return fmt.Errorf("%s%s: %w", prefix, f.name, err)
 			}
 		}
-		return nil
-	})
+		return c.killNodes(ctx)
+	}
+	err := testbed.Alternate(round, func() error { return runFaults(fresh, "") }, func() error { return runFaults(used, usedPrefix) })
+	if err != nil {
+		return err
+	}
+
+	for _, f := range faults {
+		name := f.name + ": longest wait of a send"
+		ratio := releases.Figure{Name: name + ", used relative to new accounts", Unit: "x", Target: maxUsedRatio}
+		record(ratio, values[usedPrefix+name]/values[name])
+	}
+	return nil
 }
 
 // measure runs one fault in steady traffic.
@@ -77,22 +134,35 @@ func (w *Waits) measure(ctx context.Context, c *takeoverCluster, f fault, record
 	if err := c.prepare(ctx); err != nil {
 		return err
 	}
+	watcher := workload.Watch(c.Emulator)
+	defer watcher.Close()
 
 	var callers balancer
 	callers.Store(c.Client(c.FirstNode()))
-	load := c.newLoad(callers.Load, w.Rate)
+	load := c.newLoad(callers.Load, w.Rate, w.Incoming)
 	load.Start(ctx)
 	defer load.Stop()
 	if err := testkit.Sleep(ctx, w.Steady); err != nil {
 		return err
 	}
 
-	start := time.Now()
-	if err := f.run(c, ctx, &callers); err != nil {
+	stopWriting := func() error { return nil }
+	if !f.oneNode {
+		stopWriting = c.writeDuringMoves(ctx, watcher, load)
+	} else if err := c.queueMessages(ctx, load); err != nil {
 		return err
 	}
+
+	start := time.Now()
+	err := f.run(c, ctx, &callers)
 	took := time.Since(start)
+	if err := errors.Join(err, stopWriting()); err != nil {
+		return err
+	}
 	load.Stop()
+	if err := errors.Join(load.Errors()...); err != nil {
+		return err
+	}
 
 	var moved, others []workload.Message
 	for _, m := range load.Outgoing() {
@@ -118,6 +188,10 @@ func (w *Waits) measure(ctx context.Context, c *takeoverCluster, f fault, record
 		return err
 	}
 
+	missing := watcher.AwaitReceipts(ctx, load.Incoming(), testbed.EventTimeout)
+	record(releases.Figure{Name: prefix + "incoming messages", Total: true}, float64(len(load.Incoming())))
+	record(releases.Figure{Name: prefix + "unacknowledged incoming messages", MustBeZero: true}, float64(len(missing)))
+
 	// CheckReferee would count the frozen node's open connections as overlaps.
 	stats, err := c.Emulator.Stats(ctx)
 	broken := stats.RatchetForks + stats.Undecryptable
@@ -128,6 +202,9 @@ func (w *Waits) measure(ctx context.Context, c *takeoverCluster, f fault, record
 // killVictim ends the victim's process. Its machine closes its connections, which tells the other nodes.
 func (c *takeoverCluster) killVictim(ctx context.Context, _ *balancer) error {
 	c.FirstNode().Kill()
+	if err := c.Emulator.ClearFaults(ctx); err != nil { // see queueMessages
+		return err
+	}
 	return c.awaitAllReady(ctx)
 }
 
@@ -137,6 +214,9 @@ func (c *takeoverCluster) freezeVictim(ctx context.Context, _ *balancer) error {
 		return err
 	}
 	defer c.FirstNode().Kill()
+	if err := c.Emulator.ClearFaults(ctx); err != nil { // see queueMessages
+		return err
+	}
 	return c.AwaitReadyAt(ctx, c.accounts, c.Clients[1:]...)
 }
 

@@ -84,7 +84,7 @@ func (s *Scenario) digest() string {
 	if body.Len() == 0 {
 		return ""
 	}
-	return fmt.Sprintf("\n## %s\n\n%s\n%s", s.Name, s.About, &body)
+	return fmt.Sprintf("\n## %s\n\n%s\n%s", s.Name, s.introduction(), &body)
 }
 
 // isPublished reports whether f gets a row in the digest.

@@ -115,7 +115,7 @@ func (r *Report) Summary() string {
 
 func (s *Scenario) markdown() string {
 	var text strings.Builder
-	fmt.Fprintf(&text, "## %s\n\n%s\n\n", s.Name, s.About)
+	fmt.Fprintf(&text, "## %s\n\n%s\n\n", s.Name, s.introduction())
 	if s.Err != "" {
 		fmt.Fprintf(&text, "**This scenario did not complete:**\n\n    %s\n\n", strings.ReplaceAll(strings.TrimSpace(s.Err), "\n", "\n    "))
 	}

@@ -55,6 +55,8 @@ type Scenario struct {
 	Plots   []Plot            `json:"plots,omitempty"`
 	Notes   []string          `json:"notes,omitempty"` // context needed to interpret the figures
 	Err     string            `json:"error,omitempty"` // why the scenario could not be completed
+
+	Run *SeparateRun `json:"run,omitempty"` // set by Report.Update
 }
 
 // Record adds a figure without a threshold.
