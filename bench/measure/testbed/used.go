@@ -28,7 +28,7 @@ func (u Use) Check() error {
 	return nil
 }
 
-// usedTables lists the tables whose rows are copied from the first account.
+// usedTables lists the tables whose rows are copied from the first account. The slowest come first, so that all cores stay busy.
 var usedTables = []struct {
 	name        string
 	owner       string // the column that names the account or its device
@@ -36,6 +36,7 @@ var usedTables = []struct {
 }{
 	{"events", "cliente", true},
 	{"messages", "cliente", true},
+	{"whatsmeow_event_buffer", "our_jid", false},
 	{"search_terms", "cliente", true},
 	{"sends", "cliente", true},
 	{"chats", "cliente", false},
@@ -45,7 +46,6 @@ var usedTables = []struct {
 	{"whatsmeow_sessions", "our_jid", false},
 	{"whatsmeow_sender_keys", "our_jid", false},
 	{"whatsmeow_privacy_tokens", "our_jid", false},
-	{"whatsmeow_event_buffer", "our_jid", false},
 }
 
 // withoutTriggers also turns off the checks of foreign keys, for one connection.
