@@ -36,9 +36,10 @@ func compareFaults(
 	clusters := make(map[string][]*takeoverCluster)
 	for _, program := range releases.Programs(env) {
 		env.Step(0, 1, "creating accounts, "+releases.Name(program))
+		cfg := testbed.Config{Nodes: 3, Program: program, Paced: true}
 		for _, use := range uses {
 			c := &takeoverCluster{random: rand.New(rand.NewPCG(env.Seed, 0))}
-			if c.fixture, err = newUsedFixture(ctx, env, testbed.Config{Nodes: 3, Program: program, Paced: true}, accounts, use); err != nil {
+			if c.fixture, err = newUsedFixture(ctx, env, cfg, accounts, use); err != nil {
 				return err
 			}
 			defer func() { err = c.CloseAfter(err) }()

@@ -44,8 +44,8 @@ func (w *Waits) Name() string { return "waits" }
 
 // About implements [measure.Scenario].
 func (w *Waits) About() string {
-	return "How long sends wait in steady traffic when one of three nodes is killed, when its machine freezes, and when all restart in turn. " +
-		"Accounts are new unless a figure says that they are used."
+	return "How long sends wait in steady traffic when one of three nodes is killed, when its machine freezes, and when all restart in " +
+		"turn. Accounts are new unless a figure says that they are used."
 }
 
 // A fault disturbs a cluster, and returns when all accounts are READY again.
@@ -97,8 +97,9 @@ func (w *Waits) runRound(ctx context.Context, round int, fresh, used *takeoverCl
 			return err
 		}
 		const name = "size of a used account in Postgres"
-		record(releases.Figure{Name: name, Unit: "MB", Main: true}, float64(all)/1e6/float64(used.accounts))
-		record(releases.Figure{Name: name + ", without messages", Unit: "MB", Main: true}, float64(withoutMessages)/1e6/float64(used.accounts))
+		divisor := 1e6 * float64(used.accounts)
+		record(releases.Figure{Name: name, Unit: "MB", Main: true}, float64(all)/divisor)
+		record(releases.Figure{Name: name + ", without messages", Unit: "MB", Main: true}, float64(withoutMessages)/divisor)
 	}
 
 	values := make(map[string]float64)
