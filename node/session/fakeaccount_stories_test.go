@@ -6,6 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"go.mau.fi/whatsmeow/store/sqlstore"
+	"go.mau.fi/whatsmeow/types"
+
 	"session-manager/node/account"
 )
 
@@ -22,6 +25,21 @@ func (acct *fakeAccount) Story(_ context.Context, story string) (stored account.
 		stored = account.StoredStory{Found: found, Deleted: slices.Contains(acct.stories.deleted, story), LIDs: slices.Collect(maps.Keys(lids))}
 	})
 	return stored, nil
+}
+
+func (acct *fakeAccount) SavedContacts(ctx context.Context, device string, jids []string) (saved []string, err error) {
+	own, err := types.ParseJID(device)
+	if err != nil {
+		return nil, err
+	}
+
+	contacts, err := sqlstore.NewSQLStore(acct.container, own).GetAllContacts(ctx)
+	for jid, contact := range contacts {
+		if contact.FullName+contact.FirstName != "" && slices.Contains(jids, jid.String()) {
+			saved = append(saved, jid.String())
+		}
+	}
+	return saved, err
 }
 
 func (acct *fakeAccount) ReachedContacts(_ context.Context, since time.Time, except []string) ([]time.Time, error) {

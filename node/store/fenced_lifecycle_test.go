@@ -90,7 +90,7 @@ var otherMethods = map[string][]string{
 	"Outbox":       {"Status", "DueItems", "DueWithPriority", "Overdue", "Unreported", "File"},
 	"OptOuts":      {"OptOut", "LastLiveMessage", "RecentIncoming"},
 	"NewChats":     {"HasWritten", "NewChats", "HasNewChat"},
-	"Stories":      {"Story", "ReachedContacts"},
+	"Stories":      {"Story", "ReachedContacts", "SavedContacts"},
 	"Restrictions": {"ChatLimits"},
 	"Inbox":        {"IsErased"},
 	"Container": {"Device", "LastSnapshot", "LastStatus", "NeverLoggedIn", "SharedUntil", "SetLoggingOut", "EvictPerson", "Inbox",

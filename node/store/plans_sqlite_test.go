@@ -28,7 +28,7 @@ var wholeLog = regexp.MustCompile(`^SEARCH \w+ USING INDEX sqlite_autoindex_even
 
 // postgresOnly lists the statements that never run on SQLite.
 var postgresOnly = map[string]bool{
-	"send.sql": true, "put_decrypted.sql": true, "put_received.sql": true, "prefetch.sql": true, "await_writes.sql": true,
+	"send.sql": true, "put_decrypted.sql": true, "put_received.sql": true, "await_writes.sql": true,
 	"move_legacy.postgres.sql": true,
 	"changes.postgres.sql":     true,
 }

@@ -23,6 +23,7 @@ var frequentStatements = map[string]struct{ statement, args string }{
 		"'{7,8}', '{1,1}', '{1,1}', '{501,501}', '{a,b}', '{ID,ID}', '{2,3}', '{1,1}', '{x,y}', 'n1'"},
 	"acknowledge":  {storetest.SQL("eventlog.acknowledgeSQL"), "'{7}', '{1}', '{1}', '{1}', '{1}', '{true}'"},
 	"handled":      {storetest.SQL("device.clearPlaintextsSQL"), "'{7}', '{1}', '{1}', '{7}', '{h}'"},
+	"identities":   {storetest.SQL("device.identitiesSQL"), "'7', '{a:1}'"},
 	"prefetch":     {storetest.SQL("device.prefetchSQL"), "'7', '{a:1}', '{a}'"},
 	"events":       {storetest.SQL("eventlog.eventsSQL"), "7, 490, 100"},
 	"tail":         {storetest.SQL("eventlog.tailSQL"), "499000, 7, 3, 100"},

@@ -71,6 +71,13 @@ func (tb *Testbed) IdleStatements(ctx context.Context, d time.Duration) (perMinu
 	return (queries + control) / d.Minutes(), log.list(productDatabase, d.Minutes()), err
 }
 
+// StatementsDuring counts the product's statements during work, including transaction control and background work, and lists them.
+func (tb *Testbed) StatementsDuring(ctx context.Context, work func() error) (count int, list string, err error) {
+	log, err := tb.logged(ctx, work)
+	queries, control := log.count(productDatabase)
+	return int(queries + control), log.list(productDatabase, 1), err
+}
+
 // logged runs work with statement logging enabled, and returns the logged statements.
 func (tb *Testbed) logged(ctx context.Context, work func() error) (statementLog, error) {
 	conn, err := pgx.Connect(ctx, tb.server.URL())

@@ -26,10 +26,16 @@ var prefetchSQL string
 // but not those of a group.
 const maxPrefetch = 16
 
-// prefetch returns the ratchets of addresses, and caches what else a message to them needs. The caller holds the lock.
-func (s *sessionStore) prefetch(ctx context.Context, addresses []string) (map[string][]byte, error) {
+// PrefetchTokens caches the privacy tokens of many people with one query. users maps their LIDs to their phone numbers.
+func (s *tokenStore) PrefetchTokens(ctx context.Context, users map[types.JID]types.JID) error {
+	_, err := s.stores.sessions.prefetch(ctx, []string{}, users)
+	return err
+}
+
+// prefetch returns the ratchets of addresses, and caches what else a message to them and their users needs. The caller holds the lock,
+// unless there are no addresses.
+func (s *sessionStore) prefetch(ctx context.Context, addresses []string, users map[types.JID]types.JID) (map[string][]byte, error) {
 	identities, tokens, salts := s.stores.identities.keys.Generation(), s.stores.tokens.byUser.Generation(), s.stores.tokens.salt.Generation()
-	users := s.usersOf(addresses)
 	people := make([]string, 0, 2*len(users))
 	for lid, pn := range users {
 		people = append(people, lid.String(), pn.String())

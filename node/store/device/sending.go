@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	wastore "go.mau.fi/whatsmeow/store"
+
 	"session-manager/node/account"
 	"session-manager/node/store/chatindex"
 	"session-manager/node/store/database"
@@ -39,6 +41,10 @@ type sending struct {
 	send    account.Send
 	reserve bool // store the send too: as far as we know, its key is unused
 	cancel  context.CancelCauseFunc
+
+	// Only the goroutine that encrypts the message uses these.
+	migrations []wastore.LIDMapping // to run before the ratchets are loaded
+	keys       sendKeys             // valid while the message holds the ratchet lock
 
 	mu        sync.Mutex // guards the fields below; never held during a statement
 	locked    *ratchets  // the ratchets whose lock the message holds, or nil
@@ -121,6 +127,24 @@ func (s *sending) holdsLock() bool {
 	return s.locked != nil
 }
 
+// loadForSend acquires the lock for a send, and returns its ratchets. It also loads the identity keys of the same devices.
+func (s *sessionStore) loadForSend(ctx context.Context, sending *sending, addresses []string) (map[string][]byte, error) {
+	if err := sending.lock(ctx, s.ratchets); err != nil {
+		return nil, err
+	}
+	if err := s.migrateRecipients(ctx, sending); err != nil {
+		return nil, err
+	}
+
+	sessions, err := s.load(ctx, addresses)
+	if err != nil {
+		return nil, err
+	}
+	keys, err := s.stores.identities.load(ctx, addresses)
+	sending.keys = sendKeys{current: keys, unsaved: make(map[string][32]byte)}
+	return sessions, err
+}
+
 // PutManySessions stores the ratchets of a message and, for a send, the send itself.
 func (s *sessionStore) PutManySessions(ctx context.Context, sessions map[string][]byte) error {
 	if len(sessions) == 0 {
@@ -132,6 +156,11 @@ func (s *sessionStore) PutManySessions(ctx context.Context, sessions map[string]
 	}
 	defer sending.unlock()
 	return s.withLock(ctx, func(ctx context.Context) error {
+		// The keys come first: with a ratchet but no key, any other key of that device would be trusted.
+		if err := s.stores.identities.put(ctx, sending.keys.unsaved); err != nil {
+			return err
+		}
+
 		err := withSealing(ctx, s.guard, func(w seal.Write) error { return s.putSending(ctx, w, sending, sessions) })
 		sending.mu.Lock()
 		defer sending.mu.Unlock()

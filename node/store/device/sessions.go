@@ -5,8 +5,6 @@ import (
 	_ "embed"
 	"maps"
 
-	"go.mau.fi/whatsmeow/types"
-
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/internal/signalrecord"
@@ -55,7 +53,7 @@ func (s *sessionStore) load(ctx context.Context, addresses []string) (map[string
 // readSessions reads ratchets from the database. For a send, it also prefetches everything else that the message needs.
 func (s *sessionStore) readSessions(ctx context.Context, addresses []string) (map[string][]byte, error) {
 	if sendingOf(ctx) != nil && len(addresses) <= maxPrefetch && s.guard.DB.HasWritableCTEs() {
-		return s.prefetch(ctx, addresses)
+		return s.prefetch(ctx, addresses, s.usersOf(addresses))
 	}
 	return fence.Read(ctx, s.guard, func(ctx context.Context) (map[string][]byte, error) {
 		sessions, err := s.inner.GetManySessions(ctx, addresses)
@@ -78,15 +76,14 @@ func (s *sessionStore) openRatchets(ctx context.Context, sessions map[string][]b
 
 // GetManySessions loads ratchets. A send keeps the lock until it has stored them.
 func (s *sessionStore) GetManySessions(ctx context.Context, addresses []string) (map[string][]byte, error) {
-	sending := sendingOf(ctx)
-	if sending == nil {
-		if err := s.ratchets.lock(ctx); err != nil {
-			return nil, err
-		}
-		defer s.ratchets.unlock()
-	} else if err := sending.lock(ctx, s.ratchets); err != nil {
+	if sending := sendingOf(ctx); sending != nil {
+		return s.loadForSend(ctx, sending, addresses)
+	}
+
+	if err := s.ratchets.lock(ctx); err != nil {
 		return nil, err
 	}
+	defer s.ratchets.unlock()
 	return s.load(ctx, addresses)
 }
 
@@ -195,23 +192,6 @@ func (s *sessionStore) changeRatchets(ctx context.Context, users []string, fn fu
 		defer s.ratchets.forgetUsers(users...)
 		return s.guard.Transact(ctx, fn)
 	})
-}
-
-// MigratePNToLID moves what is stored under a phone number to its LID. whatsmeow calls it for each message, though once
-// is enough.
-func (s *sessionStore) MigratePNToLID(ctx context.Context, pn, lid types.JID) error {
-	from, to := pn.SignalAddressUser(), lid.SignalAddressUser()
-	if s.migrated.Contains(from, to) {
-		return s.guard.Check()
-	}
-	defer s.stores.identities.forgetUsers(from, to)
-	err := s.changeRatchets(ctx, []string{from, to}, func(ctx context.Context) error {
-		return s.uncached().MigratePNToLID(ctx, pn, lid) // inner would mark the migration as done before it commits
-	})
-	if err == nil {
-		s.migrated.Put(from, to)
-	}
-	return err
 }
 
 // HasSession reports whether there is a ratchet for an address. A decryption loads that ratchet next, so it gets the answer from the cache.

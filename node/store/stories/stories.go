@@ -6,6 +6,8 @@ import (
 	"context"
 	"time"
 
+	"go.mau.fi/util/dbutil"
+
 	"session-manager/node/account"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
@@ -19,6 +21,9 @@ const (
 	// reachedSQL reads when each contact of account $1 last got a status, if that was after $2.
 	reachedSQL = `SELECT person, max(posted_at) FROM story_recipients WHERE cliente = $1
 		GROUP BY person HAVING max(posted_at) > $2 ORDER BY 2`
+	// savedSQL reads those of the JIDs $2 that have a name in the address book of device $1.
+	savedSQL = `SELECT their_jid FROM whatsmeow_contacts
+		WHERE our_jid = $1::text AND their_jid = ANY ($2::text[]) AND (full_name <> '' OR first_name <> '')`
 )
 
 // Recipients stores the recipients of one account's statuses, for its owner. A story is a key that the caller chooses, and LIDs are JIDs
@@ -76,6 +81,14 @@ func (r *Recipients) ReachedContacts(ctx context.Context, since time.Time, excep
 			}
 		}
 		return times, rows.Err()
+	})
+}
+
+// SavedContacts returns those of the JIDs that have a name in the address book of the account's device.
+func (r *Recipients) SavedContacts(ctx context.Context, device string, jids []string) ([]string, error) {
+	return fence.Read(ctx, r.guard, func(ctx context.Context) ([]string, error) {
+		rows, err := r.guard.DB.Query(database.Typed(ctx), savedSQL, device, jids)
+		return dbutil.NewRowIterWithError(rows, dbutil.ScanSingleColumn[string], err).AsList()
 	})
 }
 

@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 
+	"go.mau.fi/whatsmeow/types"
+
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
@@ -19,6 +21,10 @@ import (
 func (s *Service) addPeople(
 	ctx context.Context, people []groupchat.Candidate, add func(rejection error) ([]account.MemberResult, error),
 ) (results []account.MemberResult, err error) {
+	if err := s.prefetchTokens(ctx, people); err != nil {
+		return nil, s.groupsError(err)
+	}
+
 	recipients := make([]*send.Recipient, len(people))
 	defer func() {
 		for i, recipient := range recipients {
@@ -51,6 +57,34 @@ func (s *Service) addPeople(
 		}
 	}
 	return add(rejection)
+}
+
+// tokenPrefetcher is implemented by a store that caches many privacy tokens with one query.
+type tokenPrefetcher interface {
+	// PrefetchTokens takes a map from LID to phone number.
+	PrefetchTokens(ctx context.Context, users map[types.JID]types.JID) error
+}
+
+// prefetchTokens saves a query for each person whose LID and phone number are both known.
+func (s *Service) prefetchTokens(ctx context.Context, people []groupchat.Candidate) error {
+	client, err := s.conn.CurrentClient()
+	if err != nil {
+		return err
+	}
+
+	users := make(map[types.JID]types.JID, len(people))
+	for _, p := range people {
+		switch p.Other.Server {
+		case types.HiddenUserServer:
+			users[p.Other] = p.JID
+		case types.DefaultUserServer:
+			users[p.JID] = p.Other
+		}
+	}
+	if store, ok := client.Store.PrivacyTokens.(tokenPrefetcher); ok && len(users) > 0 {
+		return store.PrefetchTokens(ctx, users)
+	}
+	return nil
 }
 
 // ruleReason returns the reason to report for a person whom a sending rule has rejected with err, and "" for any other error.

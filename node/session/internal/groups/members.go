@@ -153,6 +153,7 @@ func (s *Service) findMembers(ctx context.Context, group string, names []string)
 // findPeople resolves people like the recipients of messages. It marks those who aren't on WhatsApp as skipped.
 func (s *Service) findPeople(ctx context.Context, client *whatsmeow.Client, names []string) ([]groupchat.Candidate, error) {
 	found := make([]groupchat.Candidate, len(names))
+	jids := make([]types.JID, len(names))
 	for i, name := range names {
 		jid, err := addr.ParseRecipient(name)
 		if err == nil && jid.Server == types.GroupServer {
@@ -162,7 +163,12 @@ func (s *Service) findPeople(ctx context.Context, client *whatsmeow.Client, name
 			return nil, err
 		}
 		found[i].JID = jid
+		jids[i] = jid
 	}
+	if _, err := addr.PrefetchPairs(ctx, client, jids); err != nil {
+		return nil, err
+	}
+
 	var work errgroup.Group
 	work.SetLimit(maxConcurrentLookups)
 	for i := range found {

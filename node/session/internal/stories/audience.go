@@ -89,7 +89,7 @@ func (a audience) summary() string {
 
 // identify returns the addresses of the named people, as far as the account knows them without asking WhatsApp.
 func (s *Service) identify(ctx context.Context, to []string) (audience, error) {
-	people := make(audience, len(to))
+	jids := make([]types.JID, len(to))
 	for i, text := range to {
 		jid, err := addr.ParseRecipient(text)
 		if err != nil {
@@ -98,9 +98,16 @@ func (s *Service) identify(ctx context.Context, to []string) (audience, error) {
 		if jid.Server == types.GroupServer {
 			return nil, fmt.Errorf("%w: a status can't be posted to a group", account.ErrInvalidRecipient)
 		}
-		if people[i].addresses, err = s.cfg.Recipients.Addresses(ctx, jid); err != nil {
-			return nil, err
-		}
+		jids[i] = jid
+	}
+	addresses, err := s.cfg.Recipients.ManyAddresses(ctx, jids)
+	if err != nil {
+		return nil, err
+	}
+
+	people := make(audience, len(to))
+	for i, text := range to {
+		people[i].addresses = addresses[i]
 		if slices.ContainsFunc(people[i].addresses, s.conn.IsOwn) {
 			return nil, fmt.Errorf("%w: %q is the account's own number, which always gets its statuses", account.ErrInvalidRecipient, text)
 		}
@@ -118,11 +125,7 @@ func (s *Service) chooseAudience(ctx context.Context, client *whatsmeow.Client, 
 	if err != nil {
 		return nil, err
 	}
-	err = people.leaveOut(account.LeftOutNotSaved, func(r *recipient) (bool, error) {
-		saved, err := isSaved(ctx, client, r)
-		return !saved, err
-	})
-	if err != nil {
+	if err := s.leaveOutUnsaved(ctx, client, people); err != nil {
 		return nil, err
 	}
 	if err := s.lookUp(ctx, people); err != nil {
@@ -168,14 +171,20 @@ func (s *Service) denyList(ctx context.Context) ([]types.JID, error) {
 	return nil, errOverridden
 }
 
-// isSaved reports whether the address book has a name under any of a person's addresses.
-func isSaved(ctx context.Context, client *whatsmeow.Client, r *recipient) (bool, error) {
-	for _, jid := range r.addresses {
-		if contact, err := client.Store.Contacts.GetContact(ctx, jid); err != nil || contact.FullName != "" || contact.FirstName != "" {
-			return err == nil, err
-		}
+// leaveOutUnsaved leaves out the people for whom the address book has no name under any of their addresses.
+func (s *Service) leaveOutUnsaved(ctx context.Context, client *whatsmeow.Client, people audience) error {
+	var jids []string
+	for _, r := range people {
+		jids = append(jids, addr.Strings(r.addresses)...)
 	}
-	return false, nil
+	saved, err := s.cfg.Store.SavedContacts(ctx, client.Store.GetJID().String(), jids)
+	if err != nil {
+		return err
+	}
+
+	return people.leaveOut(account.LeftOutNotSaved, func(r *recipient) (bool, error) {
+		return !slices.ContainsFunc(r.addresses, func(jid types.JID) bool { return slices.Contains(saved, jid.String()) }), nil
+	})
 }
 
 // lookUp asks WhatsApp for the missing LIDs of the remaining recipients, and leaves out those who have none.

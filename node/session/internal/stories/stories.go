@@ -31,6 +31,8 @@ type Store interface {
 	Story(ctx context.Context, story string) (account.StoredStory, error)
 	// ReachedContacts returns when a status last reached each contact after since, oldest first. It omits the contacts in except.
 	ReachedContacts(ctx context.Context, since time.Time, except []string) ([]time.Time, error)
+	// SavedContacts returns those of the JIDs that have a name in a device's address book.
+	SavedContacts(ctx context.Context, device string, jids []string) ([]string, error)
 	// PutStory adds recipients to a status.
 	PutStory(ctx context.Context, story string, lids []string, at time.Time) error
 	// DiscardStory undoes PutStory for a status that reached nobody.
