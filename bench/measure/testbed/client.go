@@ -82,7 +82,7 @@ func (c *Client) putConn(pc *pooledConn) {
 	c.idle = append(c.idle, pc)
 }
 
-// Do sends a request and returns the body of a 200 or 202 response. key is an optional idempotency key.
+// Do sends a request and returns the body of a 200, 201 or 202 response. key is an optional idempotency key.
 func (c *Client) Do(method, path string, account ownership.Cliente, key string, body []byte) ([]byte, error) {
 	req, resp := fasthttp.AcquireRequest(), fasthttp.AcquireResponse()
 	defer fasthttp.ReleaseRequest(req)
@@ -105,7 +105,7 @@ func (c *Client) Do(method, path string, account ownership.Cliente, key string, 
 	if err := c.exchange(req, resp); err != nil {
 		return nil, fmt.Errorf("%s %s: %w", method, path, err)
 	}
-	if resp.StatusCode() != fasthttp.StatusOK && resp.StatusCode() != fasthttp.StatusAccepted {
+	if resp.StatusCode() < fasthttp.StatusOK || resp.StatusCode() > fasthttp.StatusAccepted {
 		return nil, fmt.Errorf("%s %s: %d %s", method, path, resp.StatusCode(), resp.Body()[:min(len(resp.Body()), 200)])
 	}
 	return bytes.Clone(resp.Body()), nil

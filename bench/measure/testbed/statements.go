@@ -71,9 +71,11 @@ func (tb *Testbed) IdleStatements(ctx context.Context, d time.Duration) (perMinu
 	return (queries + control) / d.Minutes(), log.list(productDatabase, d.Minutes()), err
 }
 
-// StatementsDuring counts the product's statements during work, including transaction control and background work, and lists them.
-func (tb *Testbed) StatementsDuring(ctx context.Context, work func() error) (count int, list string, err error) {
+// StatementsDuring counts and lists the product's statements during work whose digests match a pattern.
+func (tb *Testbed) StatementsDuring(ctx context.Context, pattern *regexp.Regexp, work func() error) (count int, list string, err error) {
 	log, err := tb.logged(ctx, work)
+	maps.DeleteFunc(log, func(s statement, _ int) bool { return !pattern.MatchString(s.text) })
+
 	queries, control := log.count(productDatabase)
 	return int(queries + control), log.list(productDatabase, 1), err
 }

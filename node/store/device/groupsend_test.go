@@ -70,7 +70,7 @@ func TestSendTakesNoStatementPerMember(t *testing.T) {
 			}
 		}
 
-		check("first", cost{3, 2, 2})
+		check("first", cost{3, 3, 3}) // SQLite logs the write of the keys twice: when it is queued, and when it runs
 		r.takeOver()
 		check("after a takeover", cost{4, 1, 1}) // also the account's encryption key
 		check("later", cost{1, 1, 1})
