@@ -71,6 +71,15 @@ func (tb *Testbed) IdleStatements(ctx context.Context, d time.Duration) (perMinu
 	return (queries + control) / d.Minutes(), log.list(productDatabase, d.Minutes()), err
 }
 
+// StatementsDuring counts and lists the product's statements during work whose digests match a pattern.
+func (tb *Testbed) StatementsDuring(ctx context.Context, pattern *regexp.Regexp, work func() error) (count int, list string, err error) {
+	log, err := tb.logged(ctx, work)
+	maps.DeleteFunc(log, func(s statement, _ int) bool { return !pattern.MatchString(s.text) })
+
+	queries, control := log.count(productDatabase)
+	return int(queries + control), log.list(productDatabase, 1), err
+}
+
 // logged runs work with statement logging enabled, and returns the logged statements.
 func (tb *Testbed) logged(ctx context.Context, work func() error) (statementLog, error) {
 	conn, err := pgx.Connect(ctx, tb.server.URL())
