@@ -524,6 +524,7 @@ paths:
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "429": {$ref: "#/components/responses/RateLimited"}
@@ -3392,6 +3393,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
   /contacts/{number}/picture:
@@ -6986,6 +6988,10 @@ components:
           type: boolean
           description: >-
             Recovers the messages from while the account was unlinked, when the same number is linked again. Defaults to `true`.
+        ignore_groups:
+          type: boolean
+          description: >-
+            Acknowledges incoming group messages without storing or delivering them. Defaults to `false`.
         # end: settings
         warning:
           type: string
@@ -8350,6 +8356,7 @@ components:
             - `RECOVERY_WINDOW_CLOSED` (409): The message is older than 14 days, so it can't be recovered
             - `MESSAGE_NOT_RECOVERABLE` (409): The message is of a kind that only the phone can show
             - `APP_STATE_NOT_READY` (503): The account's chat settings, labels, contacts or name couldn't be synced with its phone; nothing was changed
+            - `APP_STATE_TOO_LARGE` (409): The address book, chat settings or labels exceed 16 MiB, which is enough for 50,000 contacts
             - `EDIT_WINDOW_CLOSED` (409): The message is older than 15 minutes, so it can't be edited
             - `DELETE_WINDOW_CLOSED` (409): The message is older than 60 hours, so it can't be deleted for everyone
             - `MESSAGE_NOT_FOUND` (404): The account has no stored message with this ID
@@ -9886,6 +9893,10 @@ components:
           type: [boolean, "null"]
           description: >-
             Recovers the messages from while the account was unlinked, when the same number is linked again. Defaults to `true`.
+        ignore_groups:
+          type: [boolean, "null"]
+          description: >-
+            Acknowledges incoming group messages without storing or delivering them. Defaults to `false`.
         # end: settings patch
         warning: {description: "Ignored, so that you can send a response back."}
     UpdateWebhookRequest:

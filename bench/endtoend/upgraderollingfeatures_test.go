@@ -27,6 +27,7 @@ var rollingFeatures = []func(*rollingFixture) (check func(*cluster.Node)){
 	(*rollingFixture).recoverMissedSurvives,        // harmless
 	(*rollingFixture).missedCallsAreListed,         // harmless
 	(*rollingFixture).erasedPeopleCanWriteAgain,    // harmless
+	(*rollingFixture).ignoringGroupsIsRefused,      // refused
 }
 
 func (f *rollingFixture) versionsAreShown() func(*cluster.Node) {

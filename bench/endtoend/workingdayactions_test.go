@@ -33,6 +33,7 @@ var dayActions = []dayAction{
 	{"a caller repeats a send", 6, (*workingDay).repeatSend},
 	{"a caller marks the chat as read", 14, (*workingDay).markRead},
 	{"a caller adds the customer to the group", 12, (*workingDay).addToGroup},
+	{"the customer writes while groups are ignored", 4, (*workingDay).writeWhileGroupsAreIgnored},
 	{"reminders are queued", 9, func(d *workingDay, c *customer) { d.remind(c, func() {}) }},
 	{"reminders are queued, and the node is killed", 2, func(d *workingDay, c *customer) { d.remind(c, d.crash) }},
 	{"an offer joins a paused batch", 8, (*workingDay).queueOffer},

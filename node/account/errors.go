@@ -76,6 +76,8 @@ var (
 	// ErrNoResponse means that WhatsApp didn't respond to a query that the message depends on.
 	ErrNoResponse = codes.WhatsAppUnavailable.NewWithMessage("WhatsApp did not respond to a query",
 		"WhatsApp did not respond, and the message was not sent; retry")
+	// ErrAppStateTooLarge means that a collection, such as the address book, is too large to be downloaded.
+	ErrAppStateTooLarge = codes.AppStateTooLarge.New("the phone's address book, chat settings or labels exceed 16 MiB")
 	// ErrAppStateNotReady means that nothing was read or changed, because the account is not in sync with its phone.
 	ErrAppStateNotReady = codes.AppStateNotReady.New("the account is not in sync with its phone")
 	// ErrKeyReused means that the idempotency key was already used with a different body.

@@ -42,6 +42,8 @@ type Settings struct {
 	NoKeepActive bool `json:"no_keep_active,omitempty"`
 	// ExpectedPhone is the only number that may be linked, as digits. If it is empty, any number may.
 	ExpectedPhone string `json:"expected_phone,omitempty"`
+	// IgnoreGroups discards the messages that arrive in groups.
+	IgnoreGroups bool `json:"ignore_groups,omitempty"`
 
 	// Label is the caller's name for the account. Sessions don't use it. It has its own column, which the lists of accounts read.
 	Label string `json:"-"`
@@ -116,6 +118,8 @@ var SettingTable = []Setting{
 			"`by_person`."},
 	{Name: "recover_missed", Field: func(s *Settings) any { return (*InvertedSetting)(&s.NoRecoverMissed) },
 		Description: "[Recovers the messages](linking.md#link-again) from while the account was unlinked, when the same number is linked again."},
+	{Name: "ignore_groups", Field: func(s *Settings) any { return &s.IgnoreGroups },
+		Description: "Acknowledges incoming group messages [without storing or delivering them](groups.md#ignore-group-messages)."},
 }
 
 // MaxWatched is the maximum number of presence subscriptions per account.

@@ -178,6 +178,9 @@ var (
 	AppStateNotReady = add("APP_STATE_NOT_READY", 503,
 		"The account is not in sync with its phone, and nothing was changed; check that the phone is online, then retry",
 		"The account's chat settings, labels, contacts or name couldn't be synced with its phone; nothing was changed")
+	AppStateTooLarge = add("APP_STATE_TOO_LARGE", 409,
+		"The phone's address book, chat settings or labels exceed 16 MiB and can't be read; delete some on the phone",
+		"The address book, chat settings or labels exceed 16 MiB, which is enough for 50,000 contacts")
 	EditClosed = add("EDIT_WINDOW_CLOSED", 409, "A message can be edited for only 15 minutes after it was sent",
 		"The message is older than 15 minutes, so it can't be edited")
 	DeleteClosed = add("DELETE_WINDOW_CLOSED", 409, "A message can be deleted for everyone for 60 hours after it was sent",

@@ -65,7 +65,7 @@ func (s *Session) handleEvent(client *whatsmeow.Client, event any) (ok bool) {
 	switch e := event.(type) {
 	case *events.Message:
 		defer func() { s.conn.Unhandled.CompareAndSwap(false, !ok) }()
-		if addr.IsPublic(e.Info.Chat) {
+		if s.conn.Discards(e.Info.Chat) {
 			s.announcePost(e)
 			return true
 		}
@@ -74,7 +74,7 @@ func (s *Session) handleEvent(client *whatsmeow.Client, event any) (ok bool) {
 		}
 		return s.appSync.HandleMessage(connCtx, client, e) && s.receiver.HandleMessage(connCtx, client, e)
 	case *events.UndecryptableMessage:
-		return addr.IsPublic(e.Info.Chat) || s.receiver.HandleUndecryptable(connCtx, client, e)
+		return s.conn.Discards(e.Info.Chat) || s.receiver.HandleUndecryptable(connCtx, client, e)
 	case *events.Receipt:
 		if e.Chat == types.StatusBroadcastJID && !s.stories().HandleReceipt(connCtx, client, e) {
 			return false

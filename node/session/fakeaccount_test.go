@@ -338,6 +338,8 @@ func (acct *fakeAccount) HasAddressBook(ctx context.Context) (has bool, err erro
 	return has, err
 }
 
+func (*fakeAccount) MarkAddressBookTooLarge(context.Context) error { return nil }
+
 func (acct *fakeAccount) SaveSnapshot(account.Snapshot) {}
 
 func (acct *fakeAccount) FlushSnapshots(context.Context) {}

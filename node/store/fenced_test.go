@@ -163,6 +163,7 @@ func accountWrites(a *store.Account, device *wastore.Device) map[string]func(ctx
 		"PutChunk": func(ctx context.Context) error {
 			return a.History.PutChunk(ctx, account.HistoryChunk{ID: "LATE", Priority: 1, Announcement: []byte("p")})
 		},
+		"MarkAddressBookTooLarge": a.History.MarkAddressBookTooLarge,
 		"PutGap": func(ctx context.Context) error {
 			return a.History.PutGap(ctx, account.Gap{State: account.GapRecovered})
 		},

@@ -38,9 +38,9 @@ const (
 	contactsSQL = contactColumns + "their_jid > $2::text ORDER BY their_jid LIMIT $3"
 	// contactsAtSQL reads those at addresses $2.
 	contactsAtSQL = contactColumns + "their_jid = ANY ($2::text[])"
-	// ownAddressesSQL reads the two addresses of account $1.
-	ownAddressesSQL = `SELECT COALESCE(c.jid, ''), COALESCE(d.lid, '') FROM clientes c LEFT JOIN whatsmeow_device d ON d.jid = c.jid
-		WHERE c.cliente = $1`
+	// ownAddressesSQL reads the two addresses of account $1, and whether its address book is too large.
+	ownAddressesSQL = `SELECT COALESCE(c.jid, ''), COALESCE(d.lid, ''), c.address_book_too_large AND d.jid IS NOT NULL
+		FROM clientes c LEFT JOIN whatsmeow_device d ON d.jid = c.jid WHERE c.cliente = $1`
 )
 
 const (
@@ -59,13 +59,18 @@ func (d *Directory) Contacts(
 	ctx context.Context, c ownership.Cliente, after string, limit int, match func(*account.KnownContact) bool,
 ) (list []account.KnownContact, next string, err error) {
 	var device, lid string
-	err = d.db.QueryRow(ctx, ownAddressesSQL, int64(c)).Scan(&device, &lid)
+	var isTooLarge bool
+	err = d.db.QueryRow(ctx, ownAddressesSQL, int64(c)).Scan(&device, &lid, &isTooLarge)
 	if errors.Is(err, sql.ErrNoRows) {
 		return nil, "", nil
 	}
 	if err != nil {
 		return nil, "", d.db.WrapError(err)
 	}
+	if isTooLarge {
+		return nil, "", account.ErrAppStateTooLarge
+	}
+
 	own := []string{userOf(device), userOf(lid)}
 	batch := limit + 1 // the extra row shows whether there are more
 	for read := 0; read < maxRowsPerPage; read += batch {

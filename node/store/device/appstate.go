@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
+	"maps"
 	"slices"
 	"sync"
 
@@ -15,7 +16,6 @@ import (
 	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/types"
 
-	"session-manager/node/store/contacts"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/seal"
 )
@@ -25,6 +25,7 @@ import (
 // whatsmeow stores a patch or a snapshot in three calls: PutAppStateVersion, DeleteAppStateMutationMACs and PutAppStateMutationMACs. It
 // makes the last call even if there are no MACs to add, and skips the second for a recovery. A version without its MACs would make the
 // hash of every later patch wrong, so the first two calls only hold their arguments, and the last stores everything in one transaction.
+// Thousands of MACs would exceed its time limit, so they take several (markPartial).
 type appStateStore struct {
 	*scope
 
@@ -136,33 +137,73 @@ func (s *appStateStore) PutAppStateMutationMACs(
 	if held == nil {
 		return errNoHeldVersion
 	}
-	outdated := slices.Clone(held.removed)
-	latest := make(map[string]int, len(mutations)) // a patch may set an index twice
-	for i, m := range mutations {
-		outdated, latest[string(m.IndexMAC)] = append(outdated, m.IndexMAC), i
-	}
-	added := make([]wastore.AppStateMutationMAC, 0, len(latest))
-	for i, m := range mutations {
-		if latest[string(m.IndexMAC)] == i {
-			added = append(added, m)
+
+	if name == addressBook { // first, because a full fetch after a crash wouldn't report the deletions
+		for batch := range slices.Chunk(held.removed, CollectionBatchSize) {
+			if err := s.guard.Transact(ctx, func(ctx context.Context) error { return s.clearDeletedContacts(ctx, batch) }); err != nil {
+				return err
+			}
 		}
 	}
-	return s.guard.Transact(ctx, func(ctx context.Context) error {
-		if err := s.inner.PutAppStateVersion(ctx, name, version, held.hash); err != nil {
+
+	latest := make(map[string][]byte, len(mutations)) // value MACs by index MAC; a patch may set an index twice
+	for _, indexMAC := range held.removed {
+		latest[string(indexMAC)] = nil
+	}
+	for _, m := range mutations {
+		latest[string(m.IndexMAC)] = m.ValueMAC
+	}
+
+	indexMACs := slices.Sorted(maps.Keys(latest))
+	for {
+		batch := indexMACs[:min(len(indexMACs), CollectionBatchSize)]
+		indexMACs = indexMACs[len(batch):]
+		isLast := len(indexMACs) == 0
+
+		err := s.guard.Transact(ctx, func(ctx context.Context) (err error) {
+			if isLast {
+				err = s.inner.PutAppStateVersion(ctx, name, version, held.hash)
+			} else {
+				err = s.markPartial(ctx, name, version)
+			}
+			if err != nil {
+				return err
+			}
+			return s.replaceMACs(ctx, name, version, batch, latest)
+		})
+		if err != nil || isLast {
 			return err
 		}
-		for batch := range slices.Chunk(outdated, contacts.WriteBatchSize) { // on SQLite, each index is a parameter
-			if err := s.inner.DeleteAppStateMutationMACs(ctx, name, batch); err != nil {
-				return err
-			}
+	}
+}
+
+// replaceMACs deletes the MACs of some indexes, and stores those that valueMACs has for them. ctx must belong to a transaction.
+func (s *appStateStore) replaceMACs(ctx context.Context, name string, version uint64, indexes []string, valueMACs map[string][]byte) error {
+	var outdated [][]byte
+	var added []wastore.AppStateMutationMAC
+	for _, index := range indexes {
+		outdated = append(outdated, []byte(index))
+		if mac := valueMACs[index]; mac != nil {
+			added = append(added, wastore.AppStateMutationMAC{IndexMAC: []byte(index), ValueMAC: mac})
 		}
-		if name == string(appstate.WAPatchCriticalUnblockLow) && len(held.removed) > 0 {
-			if err := s.clearDeletedContacts(ctx, held.removed); err != nil {
-				return err
-			}
-		}
-		return s.inner.PutAppStateMutationMACs(ctx, name, version, added)
-	})
+	}
+
+	if err := s.inner.DeleteAppStateMutationMACs(ctx, name, outdated); err != nil {
+		return err
+	}
+	return s.inner.PutAppStateMutationMACs(ctx, name, version, added)
+}
+
+// markPartial records that a version of a collection is only partly stored. ctx must belong to a transaction.
+//
+// The MACs need a row to refer to, and whatsmeow rejects one with version 0. So the row gets the previous version and a wrong hash. After a
+// crash, the next fetch gets a patch that doesn't verify, and every release responds to that by fetching the whole collection.
+func (s *scope) markPartial(ctx context.Context, name string, version uint64) error {
+	err := s.inner.PutAppStateVersion(ctx, name, max(version, 2)-1, [128]byte{1})
+	if err == nil && name == addressBook {
+		_, err = s.guard.DB.Exec(ctx, "UPDATE clientes SET address_book_partial = true WHERE cliente = $1", int64(s.guard.Hold.Cliente()))
+	}
+	return err
 }
 
 // takeHeld removes and returns the held version of a collection. It returns nil if that isn't the given version.

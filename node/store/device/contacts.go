@@ -12,7 +12,6 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/store/database"
-	"session-manager/node/store/erased"
 	"session-manager/node/store/fence"
 )
 
@@ -87,18 +86,6 @@ func (s *contactStore) PutContactName(ctx context.Context, user types.JID, first
 	return database.IgnoreRejected(s.guard.Transact(ctx, func(ctx context.Context) error {
 		return s.inner.PutContactName(ctx, user, firstName, fullName)
 	}))
-}
-
-func (s *contactStore) PutAllContactNames(ctx context.Context, contacts []wastore.ContactEntry) error {
-	defer s.marks.BeginWrite()()
-	contacts, err := erased.WithoutAbsent(ctx, s.marks, contacts, func(c wastore.ContactEntry) []string { return plainJIDs(c.JID) })
-	if err != nil {
-		return err
-	}
-
-	return database.PutSkippingRejected(contacts, func(batch []wastore.ContactEntry) error {
-		return s.guard.Transact(ctx, func(ctx context.Context) error { return s.inner.PutAllContactNames(ctx, batch) })
-	})
 }
 
 func (s *contactStore) PutManyRedactedPhones(ctx context.Context, entries []wastore.RedactedPhoneEntry) error {

@@ -18,7 +18,6 @@ import (
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
 	"session-manager/node/store/erased"
-	"session-manager/node/store/fence"
 	"session-manager/node/store/seal"
 )
 
@@ -63,19 +62,6 @@ func (h *History) PutNames(ctx context.Context, names map[types.JID]string) (ski
 		delete(skipped, jid)
 	}
 	return skipped, nil
-}
-
-// HasAddressBook reports whether there are contacts with a name from the phone's address book.
-func (h *History) HasAddressBook(ctx context.Context) (bool, error) {
-	s, err := h.container.currentStores()
-	if err != nil {
-		return false, err
-	}
-	return fence.Read(ctx, s.guard, func(ctx context.Context) (has bool, err error) {
-		err = s.guard.DB.QueryRow(ctx, `SELECT EXISTS (SELECT 1 FROM whatsmeow_contacts
-			WHERE our_jid = $1 AND COALESCE(NULLIF(full_name, ''), NULLIF(first_name, '')) IS NOT NULL)`, s.inner.JID).Scan(&has)
-		return has, err
-	})
 }
 
 const chunkPrefix = "history of chats"

@@ -9,6 +9,9 @@ import (
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/appstate"
 	"go.mau.fi/whatsmeow/types/events"
+
+	"session-manager/node/account"
+	"session-manager/node/session/internal/conn"
 )
 
 // This file keeps whatsmeow's built-in copy of the collections current. whatsmeow takes the address book and the account's name from it.
@@ -79,6 +82,9 @@ func (s *Syncer) awaitBuiltin(ctx context.Context, client *whatsmeow.Client, nam
 // fetchBuiltin makes whatsmeow fetch the changes of a collection, or all of it if fullSync is set.
 func (s *Syncer) fetchBuiltin(connCtx context.Context, client *whatsmeow.Client, name appstate.WAPatchName, fullSync bool) {
 	err := s.conn.SafeCall(func() error { return client.FetchAppState(connCtx, name, fullSync, false) })
+	if name == appstate.WAPatchCriticalUnblockLow && conn.IsBlobTooLarge(err) {
+		err = errors.Join(account.ErrAppStateTooLarge, s.cfg.AddressBook.MarkAddressBookTooLarge(connCtx))
+	}
 	if err != nil && connCtx.Err() == nil && !errors.Is(err, appstate.ErrKeyNotFound) { // whatsmeow asks the phone for the key
 		s.conn.Log.Warn("fetching app state failed; it may be stale until the next change", "collection", string(name), "err", err)
 	}

@@ -43,6 +43,9 @@
 // authentic, the copy is stored as unverified, which serves reads and events but no writes (decode.go). It is verified again by the
 // phone's copy, or by a later patch that has the same hash.
 //
+// A collection that is too large to download fails with account.ErrAppStateTooLarge. whatsmeow's copy of a large one is stored in batches,
+// and has a wrong hash until the last, so that any release fetches it again after a crash.
+//
 // If a key is missing, whatsmeow asks the phone for it, and requests wait a few seconds (keys.go). Reads and writes then fail with
 // account.ErrAppStateNotReady until the phone answers. The Syncer never sends the fatal exception notification, which unlinks all devices.
 package appsync

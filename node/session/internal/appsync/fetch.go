@@ -18,7 +18,7 @@ import (
 
 const (
 	// downloadTimeout limits the download of a snapshot or of a large patch.
-	downloadTimeout = time.Minute
+	downloadTimeout = 2 * conn.BlobTimeout
 
 	// After maxFailures fetches in a row that can't be decoded, a collection is fetched only once in failurePause, unless the phone or
 	// WhatsApp sends something new. Otherwise a caller that retries would download the snapshot each time.
@@ -38,7 +38,7 @@ type failures struct {
 
 // isUndecodable reports whether a fetch would fail in the same way until the phone or WhatsApp sends something new.
 func isUndecodable(err error) bool {
-	return errors.Is(err, errMismatch) || errors.Is(err, appstate.ErrKeyNotFound)
+	return errors.Is(err, errMismatch) || errors.Is(err, appstate.ErrKeyNotFound) || conn.IsBlobTooLarge(err)
 }
 
 // sync follows a collection, brings its stored copy up to date, and returns the new state. The caller must have the turn.

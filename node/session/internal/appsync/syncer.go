@@ -56,10 +56,12 @@ type Store interface {
 	PutRecoveryRequest(ctx context.Context, device types.JID, name string, at time.Time) error
 }
 
-// AddressBookStore reads the contacts that the account's phone has shared.
+// AddressBookStore knows whether the phone's address book has been read.
 type AddressBookStore interface {
-	// HasAddressBook reports whether there are contacts with a name from the phone's address book.
+	// HasAddressBook reports whether there are names from the phone's address book, and none are known to be missing.
 	HasAddressBook(ctx context.Context) (bool, error)
+	// MarkAddressBookTooLarge makes the list of contacts fail until a full fetch succeeds.
+	MarkAddressBookTooLarge(ctx context.Context) error
 }
 
 // EventStore stores events.
@@ -157,6 +159,8 @@ func (s *Syncer) notReady(err error) error {
 		return fmt.Errorf("%w: %w", s.conn.Cause(), err)
 	case errors.Is(err, account.ErrNotReady), errors.Is(err, account.ErrStoreUnavailable):
 		return err
+	case conn.IsBlobTooLarge(err), errors.Is(err, account.ErrAppStateTooLarge):
+		return account.ErrAppStateTooLarge
 	case conn.IsDisconnect(err):
 		return fmt.Errorf("%w: %w", account.ErrNotReady, err)
 	case errors.Is(err, appstate.ErrKeyNotFound):

@@ -2,15 +2,17 @@ package conn
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"time"
 )
 
 const (
 	// maxBlob is the size of the largest app state file that whatsmeow may download, in bytes. It reads the file into memory.
-	maxBlob = 4 << 20
-	// BlobTimeout limits one attempt to download such a file. It allows for about 1 Mbit/s.
-	BlobTimeout = 30 * time.Second
+	// A contact takes about 200 bytes. The texts of codes.AppStateTooLarge state the limit.
+	maxBlob = 16 << 20
+	// BlobTimeout limits one attempt to download such a file. The largest needs about 2 Mbit/s.
+	BlobTimeout = time.Minute
 )
 
 // blobClient returns the HTTP client with which whatsmeow downloads app state files. whatsmeow holds its app state lock during a download,
@@ -39,8 +41,20 @@ func (b blobTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	context.AfterFunc(ctx, func() { stop() }) // the client's timeout ends ctx at the latest
 
 	resp, err := b.next.RoundTrip(r.WithContext(ctx))
-	if err == nil {
-		resp.Body = http.MaxBytesReader(nil, resp.Body, maxBlob+1024) // the file is encrypted and has a MAC
+	if err != nil {
+		return nil, err
 	}
-	return resp, err
+
+	limit := int64(maxBlob + 1024) // the file is encrypted and has a MAC
+	if resp.ContentLength > limit {
+		limit = 0 // fail at the first byte; whatsmeow would retry an error of the request itself
+	}
+	resp.Body = http.MaxBytesReader(nil, resp.Body, limit)
+	return resp, nil
+}
+
+// IsBlobTooLarge reports whether a fetch of app state has failed because a file exceeds the limit.
+func IsBlobTooLarge(err error) bool {
+	_, ok := errors.AsType[*http.MaxBytesError](err)
+	return ok
 }

@@ -49,6 +49,7 @@ func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client
 		c.rejectUnknown(client, n)
 		c.inspectQueryResult(n)
 		adaptStanza(n)
+		c.skipStatusContent(n)
 		acks.remember(n)
 		hooks.Stanza(n)
 		if isDirtyGroups(n) {

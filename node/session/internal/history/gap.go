@@ -17,7 +17,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
-	"session-manager/node/session/internal/addr"
+	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/receive"
 )
 
@@ -26,6 +26,7 @@ import (
 
 // recovery is what one connection knows about the gap. The next connection rebuilds it from the stored announcements.
 type recovery struct {
+	conn     *conn.Conn
 	connCtx  context.Context
 	gap      account.Gap
 	keywords *receive.ImportedKeywords
@@ -69,7 +70,8 @@ func (im *Importer) loadRecovery(connCtx context.Context, client *whatsmeow.Clie
 		return err
 	}
 	im.recovery = &recovery{
-		connCtx: connCtx, gap: gap, keywords: im.receiver.ImportedKeywords(gap.OptOutsSince), missed: im.receiver.NewMissed(client, gap),
+		conn: im.conn, connCtx: connCtx, gap: gap,
+		keywords: im.receiver.ImportedKeywords(gap.OptOutsSince), missed: im.receiver.NewMissed(client, gap),
 		incoming: make(map[types.JID]int), hasLast: gap.State == account.GapRecovered, readAt: time.Now(),
 	}
 	if gap.State != account.GapRecovering {
@@ -95,7 +97,7 @@ func (r *recovery) scan(ctx context.Context, client *whatsmeow.Client, c *import
 	importOld := visitor.Message
 	visitor.Message = func(chat types.JID, source *waWeb.WebMessageInfo) error {
 		m, err := client.ParseWebMessage(chat, source)
-		if err != nil || addr.IsPublic(chat) {
+		if err != nil || r.conn.Discards(chat) {
 			return nil
 		}
 		c.hasMissed = c.hasMissed || r.missed.Wants(m)
@@ -212,7 +214,7 @@ func (im *Importer) endRecovery(ctx context.Context, client *whatsmeow.Client) e
 func (r *recovery) storeMissed(ctx context.Context, client *whatsmeow.Client, c *importedChunk, in io.Reader) error {
 	wanted := messageHeap{limit: fullLimit, cutoffs: make(cutoffs)}
 	readErr := messageVisitor(func(chat types.JID, source *waWeb.WebMessageInfo) error {
-		if m, err := client.ParseWebMessage(chat, source); err == nil && !addr.IsPublic(chat) && r.missed.Wants(m) {
+		if m, err := client.ParseWebMessage(chat, source); err == nil && !r.conn.Discards(chat) && r.missed.Wants(m) {
 			wanted.add(m)
 		}
 		return nil

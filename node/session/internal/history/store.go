@@ -17,7 +17,6 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
-	"session-manager/node/session/internal/addr"
 )
 
 const (
@@ -64,7 +63,7 @@ func (im *Importer) readChunk(
 			return err
 		}
 		visitor.Message = func(chat types.JID, m *waWeb.WebMessageInfo) error {
-			if event, err := client.ParseWebMessage(chat, m); err == nil && event.Message != nil && !addr.IsPublic(chat) {
+			if event, err := client.ParseWebMessage(chat, m); err == nil && event.Message != nil && !im.conn.Discards(chat) {
 				keywords.Add(event)
 				old.add(event)
 			}

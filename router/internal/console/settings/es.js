@@ -26,6 +26,8 @@ export default {
   "If the person writes again, you can answer by hand for 24 hours.":
     "Si la persona vuelve a escribir, se le puede responder a mano durante 24 horas.",
   "Import earlier messages": "Importar mensajes anteriores",
+  "Ignore group messages": "Ignorar los mensajes de grupos",
+  "They are neither stored nor delivered.": "No se guardan ni se entregan.",
   "Incoming messages and calls": "Mensajes y llamadas entrantes",
   "Label": "Etiqueta",
   "Mark incoming messages as read": "Marcar los mensajes recibidos como leídos",

@@ -87,12 +87,14 @@ export const sections = [{
   description: t("What the account does automatically."),
   Fields: ({settings: s}) => html`
     ${checkbox("mark_read", s.mark_read, t("Mark incoming messages as read"), t("Senders see blue check marks, and no chat is unread."))}
+    ${checkbox("ignore_groups", s.ignore_groups, t("Ignore group messages"), t("They are neither stored nor delivered."))}
     ${checkbox("reject_calls", s.reject_calls, t("Reject incoming calls"))}
     <${Field} label=${t("Reply to rejected calls")} optional hint=${t("Sent to each caller at most once an hour.")}>
       ${textarea("reject_calls_text", s.reject_calls_text, {maxlength: 4096})}
     <//>`,
   read: data => ({
     mark_read: data.has("mark_read"),
+    ignore_groups: data.has("ignore_groups"),
     reject_calls: data.has("reject_calls"),
     reject_calls_text: text(data, "reject_calls_text"),
   }),

@@ -1,0 +1,18 @@
+package admin
+
+import (
+	"context"
+
+	"session-manager/node/account"
+)
+
+// Release 1.0 would deliver the messages of groups, and delete the setting at the next change.
+var ignoreGroups = Feature{Name: "the setting ignore_groups", Version: 2}
+
+// RequireForSettings calls Require if the previous release would misread an account's settings.
+func (v *Versions) RequireForSettings(ctx context.Context, set account.Settings, caller account.AuditEntry) error {
+	if !set.IgnoreGroups {
+		return nil
+	}
+	return v.Require(ctx, ignoreGroups, caller)
+}
