@@ -37,7 +37,9 @@ var _ wastore.LIDStore = (*LIDStore)(nil)
 
 // NewLIDStore returns the pairs that guard's account knows. device is the JID of its device.
 func NewLIDStore(guard *fence.Guard, device string) *LIDStore {
-	return &LIDStore{guard: guard, device: device}
+	s := &LIDStore{guard: guard, device: device}
+	s.withheld.KeepUnused = true // these pairs aren't stored
+	return s
 }
 
 // CachedPhone returns the phone number of a LID if it is cached. Both are the user part of a JID.

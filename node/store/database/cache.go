@@ -7,10 +7,20 @@ import (
 
 // Cache holds values that are known to be stored, which saves writing or reading them again. That is safe because only
 // the owner writes an account's data. A Cache must be cleared after a rollback. When it is full, a new entry replaces a random one.
+// Entries expire when they are no longer used: see cache_expiry.go.
 type Cache[K, V comparable] struct {
-	mu         sync.Mutex // guards the fields below; never held during a statement
-	values     map[K]V
-	generation int // incremented by every deletion
+	// KeepUnused turns expiry off. It must be set before the first use.
+	KeepUnused bool
+
+	mu             sync.Mutex // guards the fields below; never held during a statement
+	values         map[K]cacheEntry[V]
+	generation     int // incremented by every deletion
+	sweepScheduled bool
+}
+
+type cacheEntry[V any] struct {
+	value V
+	used  bool // read or written since the last sweep
 }
 
 // cacheSize is the maximum number of entries in one cache of one account. A group has up to 1,024 members with several
@@ -21,8 +31,13 @@ const cacheSize = 4096
 func (c *Cache[K, V]) Get(key K) (V, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	v, ok := c.values[key]
-	return v, ok
+
+	entry, ok := c.values[key]
+	if ok && !entry.used {
+		entry.used = true
+		c.values[key] = entry
+	}
+	return entry.value, ok
 }
 
 // Contains reports whether the cache has this value under key.
@@ -51,7 +66,7 @@ func (c *Cache[K, V]) PutIfCurrent(generation int, key K, value V) {
 // set stores a value. The caller holds mu.
 func (c *Cache[K, V]) set(key K, value V) {
 	if c.values == nil {
-		c.values = make(map[K]V)
+		c.values = make(map[K]cacheEntry[V])
 	}
 
 	if _, exists := c.values[key]; !exists && len(c.values) >= cacheSize {
@@ -60,7 +75,8 @@ func (c *Cache[K, V]) set(key K, value V) {
 			break
 		}
 	}
-	c.values[key] = value
+	c.values[key] = cacheEntry[V]{value: value, used: true}
+	c.scheduleSweep()
 }
 
 // Generation returns the current generation.
@@ -84,7 +100,7 @@ func (c *Cache[K, V]) Delete(keys ...K) {
 func (c *Cache[K, V]) DeleteFunc(match func(K, V) bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	maps.DeleteFunc(c.values, match)
+	maps.DeleteFunc(c.values, func(key K, entry cacheEntry[V]) bool { return match(key, entry.value) })
 	c.generation++
 }
 
@@ -92,6 +108,6 @@ func (c *Cache[K, V]) DeleteFunc(match func(K, V) bool) {
 func (c *Cache[K, V]) Clear() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	clear(c.values)
+	c.values = nil
 	c.generation++
 }

@@ -211,7 +211,7 @@ func (s *appStateStore) clearDeletedContacts(ctx context.Context, indexMACs [][]
 			mac.Reset()
 			mac.Write(index)
 			if deleted[string(mac.Sum(nil))] {
-				if err := s.inner.PutContactName(ctx, contact, "", ""); err != nil {
+				if err := s.uncached().PutContactName(ctx, contact, "", ""); err != nil {
 					return err
 				}
 			}

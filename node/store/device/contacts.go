@@ -85,7 +85,7 @@ func (s *contactStore) putName(ctx context.Context, key nameKey, name string) (c
 
 func (s *contactStore) PutContactName(ctx context.Context, user types.JID, firstName, fullName string) error {
 	return database.IgnoreRejected(s.guard.Transact(ctx, func(ctx context.Context) error {
-		return s.inner.PutContactName(ctx, user, firstName, fullName)
+		return s.uncached().PutContactName(ctx, user, firstName, fullName)
 	}))
 }
 

@@ -53,6 +53,7 @@ func newStores(c *Container, jid types.JID) *stores {
 	s.scope = scope{guard: c.guard, inner: sqlstore.NewSQLStore(c.inner, jid), stores: s, container: c, marks: c.parts.Marks}
 	s.identities = identityStore{scope: &s.scope}
 	s.sessions = sessionStore{scope: &s.scope, ratchets: newRatchets(c.guard, c.store.LoanTimeout)}
+	s.sessions.migrated.KeepUnused = true // a miss costs a transaction, and a send to a group can have one per member
 	s.preKeys = preKeyStore{scope: &s.scope}
 	s.appState = appStateStore{scope: &s.scope}
 	s.contacts = contactStore{scope: &s.scope}

@@ -88,6 +88,8 @@ func (k *KeepAlive) Stop() {
 
 func (k *KeepAlive) send() {
 	pprof.SetGoroutineLabels(k.conn.Labels)
+	ageRecentMessages(k.connCtx, k.client)
+
 	//lint:ignore SA1019 there is no other way to send one
 	acked, _ := k.client.DangerousInternals().SendKeepAlive(k.connCtx)
 	if !acked && !k.client.IsConnected() { // whatsmeow is about to report why, which may be a logout or a conflict

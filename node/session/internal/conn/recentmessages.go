@@ -1,0 +1,20 @@
+package conn
+
+import (
+	"context"
+
+	"go.mau.fi/whatsmeow"
+	"go.mau.fi/whatsmeow/types"
+)
+
+// blanksPerKeepAlive makes a sent message leave memory after 128 keep-alives at most, which is about 50 minutes.
+const blanksPerKeepAlive = 2
+
+// ageRecentMessages releases the oldest of the 256 sent messages that whatsmeow keeps for retry receipts. Only a newer entry can displace
+// one, so it adds blank entries. A later retry receipt is answered from the store, as it is after a move.
+func ageRecentMessages(ctx context.Context, client *whatsmeow.Client) {
+	for range blanksPerKeepAlive {
+		//lint:ignore SA1019 there is no other way to release them
+		_ = client.DangerousInternals().AddRecentMessage(ctx, types.EmptyJID, "", nil, nil) // a blank isn't stored, so this can't fail
+	}
+}
