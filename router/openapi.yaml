@@ -552,7 +552,7 @@ paths:
                 suspended: false
                 suspended_at: null
                 retention_seconds: 86400
-                storage_bytes: null
+                storage_bytes: 500000000
                 min_send_pace_ms: 2000
                 max_new_chats_per_day: null
                 losses: {"outbox_at": null, "events_at": "2026-12-27T11:51:30.192Z"}
@@ -576,7 +576,7 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/UpdatePlanRequest"}
-            example: {"retention_seconds": 86400, "min_send_pace_ms": 2000}
+            example: {"retention_seconds": 86400, "storage_bytes": 500000000, "min_send_pace_ms": 2000}
       responses:
         "200":
           description: The updated plan.
@@ -588,7 +588,7 @@ paths:
                 suspended: false
                 suspended_at: null
                 retention_seconds: 86400
-                storage_bytes: null
+                storage_bytes: 500000000
                 min_send_pace_ms: 2000
                 max_new_chats_per_day: null
                 losses: {"outbox_at": null, "events_at": "2026-12-27T11:51:30.192Z"}

@@ -71,7 +71,8 @@ func (im *Importer) loadRecovery(connCtx context.Context, client *whatsmeow.Clie
 	}
 	im.recovery = &recovery{
 		conn: im.conn, connCtx: connCtx, gap: gap,
-		keywords: im.receiver.ImportedKeywords(gap.OptOutsSince), missed: im.receiver.NewMissed(client, gap),
+		keywords: im.receiver.ImportedKeywords(gap.OptOutsSince),
+		missed:   im.receiver.NewMissed(client, gap),
 		incoming: make(map[types.JID]int), hasLast: gap.State == account.GapRecovered, readAt: time.Now(),
 	}
 	if gap.State != account.GapRecovering {
