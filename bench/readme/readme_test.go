@@ -104,8 +104,11 @@ func TestMakeRunPassesFlags(t *testing.T) {
 // headlines names the published figures that the README's table shows, in its order.
 var headlines = []string{
 	"killed process: longest wait of a send",
+	"used accounts, killed process: longest wait of a send",
 	"frozen machine: longest wait of a send",
+	"used accounts, frozen machine: longest wait of a send",
 	"rolling restart: longest wait of a send",
+	"used accounts, rolling restart: longest wait of a send",
 	"30 sends/s: time until all are READY",
 	"median phone-to-webhook latency",
 	"Postgres, 100 concurrent senders: throughput relative to plain whatsmeow",
