@@ -16,7 +16,7 @@ const macSize = 10
 // Overhead is the maximum number of bytes that encryption adds to a file: the padding and the MAC.
 const Overhead = aes.BlockSize + macSize
 
-// decrypter decrypts a file as it arrives. The output must not be used until finish has verified it.
+// decrypter decrypts a file as it arrives, or copies an unencrypted one. The output must not be used until finish has verified it.
 type decrypter struct {
 	file File
 	keys keys
@@ -54,8 +54,12 @@ func (d *decrypter) reset() error {
 
 // Write decrypts more ciphertext. Its errors come from the target.
 func (d *decrypter) Write(b []byte) (int, error) {
-	_, _ = d.encSum.Write(b)
 	d.received += int64(len(b))
+	if !d.file.isEncrypted() {
+		return len(b), d.write(b)
+	}
+
+	_, _ = d.encSum.Write(b)
 	d.pending = append(d.pending, b...)
 	if ready := (len(d.pending) - aes.BlockSize - macSize) / aes.BlockSize * aes.BlockSize; ready > 0 {
 		if err := d.write(d.decrypt(d.pending[:ready])); err != nil {
@@ -80,11 +84,20 @@ func (d *decrypter) write(b []byte) error {
 }
 
 // isComplete reports whether the received data matches the hash of the sender's upload.
-func (d *decrypter) isComplete() bool { return bytes.Equal(d.encSum.Sum(nil), d.file.EncSHA256) }
+func (d *decrypter) isComplete() bool {
+	if !d.file.isEncrypted() {
+		return bytes.Equal(d.sum.Sum(nil), d.file.SHA256)
+	}
+	return bytes.Equal(d.encSum.Sum(nil), d.file.EncSHA256)
+}
 
 // finish writes the last block and verifies the file. Its errors are caused by the sender or the disk, so no other host
 // has a better copy.
 func (d *decrypter) finish() error {
+	if !d.file.isEncrypted() { // isComplete has verified it
+		return nil
+	}
+
 	if len(d.pending) != aes.BlockSize+macSize {
 		return fmt.Errorf("%w: %d bytes is not a valid length for an encrypted file", ErrDamaged, d.received)
 	}

@@ -145,7 +145,7 @@ func FuzzDecrypter(f *testing.F) {
 	f.Add(noise(100), uint16(16), true)
 	f.Add([]byte{}, uint16(1), true)
 	f.Fuzz(func(t *testing.T, b []byte, chunk uint16, good bool) {
-		file, want := File{Kind: Document, Key: make([]byte, 32)}, b
+		file, want := File{Kind: Document, Key: make([]byte, 32), EncSHA256: make([]byte, 32)}, b
 		if good {
 			s := encrypt(t, b)
 			file, b = s.file, content(t, s.content.(*os.File))

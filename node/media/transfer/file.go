@@ -42,6 +42,10 @@ type File struct {
 	Length     int64  // size of the plaintext in bytes; untrusted in a received message
 }
 
+// isEncrypted reports whether the hosts have the file in encrypted form. Key doesn't tell, because the message of an unencrypted file may
+// have one too.
+func (f File) isEncrypted() bool { return len(f.EncSHA256) > 0 }
+
 // keys holds the keys that are derived from a file's media key.
 type keys struct{ iv, cipher, mac []byte }
 
