@@ -14,7 +14,7 @@ LDFLAGS := -s -w -X main.version=$(VERSION)
 TOOL_GC := 400
 STATIC  := GOGC=$(TOOL_GC) CGO_ENABLED=0 $(GO) build -trimpath -ldflags "$(LDFLAGS)"
 
-.PHONY: build programs install release release-test run demo fidelity signatures cloud-client check-api test test-all newest check
+.PHONY: build programs install release release-test run demo fidelity signatures cloud-client check-api test test-all newest bump check
 .PHONY: $(BIN)/session-manager $(BIN)/whatsapp-emulator test-deps fuzz check-macos
 .PHONY: check-typescript check-python check-n8n n8n-package test-n8n clients mcp-clients licenses bench secrets
 .PHONY: test-programs test-raced test-unraced test-alone json-quick json-raced json-unraced json-alone coverage
@@ -232,7 +232,11 @@ check-macos:
 
 # Runs the tests with the newest whatsmeow, in a copy of this tree. PACKAGES="./node/session ./node/store" selects packages.
 newest: test-deps
-	deploy/newest.sh $(PACKAGES)
+	deploy/whatsmeow.sh try $(PACKAGES)
+
+# Pins the newest whatsmeow, or WHATSMEOW=VERSION, updates the license notices, and runs the tests that guard our assumptions about it.
+bump:
+	deploy/whatsmeow.sh bump
 
 # Runs the static checks. It uses the compiler flags of build, so that both share the build cache.
 check: export CGO_ENABLED = 0

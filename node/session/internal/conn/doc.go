@@ -4,6 +4,6 @@
 // change of state. The other parts read the result with Conn.Current, register work that a stop must wait for with Conn.Admit, and call
 // whatsmeow through Conn.SafeCall, Conn.Query or Conn.Mutate. errors.go translates whatsmeow's errors into those of package account.
 //
-// When upgrading whatsmeow, review every use of DangerousInternals in this package, and the loggers that read its log lines: stanzalog.go,
-// refresh.go and log.go.
+// Upgrade whatsmeow with make bump. Review every use of DangerousInternals in this package, and the loggers that read its log lines:
+// stanzalog.go, refresh.go, sendqueries.go and log.go.
 package conn

@@ -1,0 +1,64 @@
+#!/usr/bin/env bash
+# Tests the product with the latest whatsmeow, or with the version or commit in WHATSMEOW.
+#
+#   deploy/whatsmeow.sh bump              # updates go.mod and the license notices, and runs the guards
+#   deploy/whatsmeow.sh try               # runs all tests in a copy of this tree, like make test FULL=1
+#   deploy/whatsmeow.sh try PACKAGE...    # only these packages, such as ./node/session
+#
+# It ends by printing the version and any failed tests.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+module=go.mau.fi/whatsmeow
+
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+
+enter_copy() {
+    mkdir "$scratch/tree"
+    git ls-files -z --cached --others --exclude-standard | while IFS= read -r -d '' file; do
+        if [ -e "$file" ]; then printf '%s\0' "$file"; fi # skip uncommitted deletions
+    done | xargs -0 cp --parents -t "$scratch/tree"
+    cd "$scratch/tree"
+}
+
+# The guards are the tests with Whatsmeow in their names, and those that the guide to upgrading names. Linking a test binary takes
+# seconds, so only the packages that have a guard are tested.
+run_guards() {
+    local named guards packages
+    named=$(sed -n '/^## Upgrading whatsmeow/,/^## /p' .github/CONTRIBUTING.md | grep -oE 'Test[A-Z]\w+' | paste -sd'|' -)
+    guards="(Test\w*Whatsmeow\w*|$named)"
+    packages=$(grep -rlE --include='*_test.go' "^func $guards\(" ./node ./bench/repository | sed 's#/[^/]*$##' | sort -u)
+
+    TEST_FULL=1 go test -trimpath -vet=off -parallel 6 -timeout 5m -run "^$guards\$" -skip '/^postgres$' $packages || return
+    go test -trimpath -vet=off -v -run TestEveryFieldOfAMessageIsClassified ./node/payload # only -v shows its warnings about new fields
+}
+
+run_all() {
+    if [ $# = 0 ]; then make test FULL=1; else TEST_FULL=1 go test -race -timeout 20m "$@"; fi
+}
+
+summary() {
+    echo "$1" | tee -a "${GITHUB_STEP_SUMMARY:-/dev/null}"
+}
+
+case "${1:-}" in
+bump) run=run_guards && export CGO_ENABLED=0 ;;
+try) run=run_all && enter_copy ;;
+*) echo "usage: $0 bump | try [PACKAGE...]" >&2 && exit 2 ;;
+esac
+shift
+
+previous=$(go list -m -f '{{.Version}}' $module)
+go get "$module@${WHATSMEOW:-latest}"
+go mod tidy
+tried=$(go list -m -f '{{.Version}}' $module)
+go run ./deploy/tools/licenses # update the license notices, which a test checks
+echo "testing whatsmeow $tried (previous: $previous)"
+
+if $run "$@" 2>&1 | tee "$scratch/log"; then
+    summary "whatsmeow $tried passes (previous: $previous)."
+    exit 0
+fi
+summary "whatsmeow $tried fails (previous: $previous). Build errors and failed tests:"
+summary "$(grep -E '^ *(FAIL|(---|===) FAIL|panic:)|^[^ ]+\.go:[0-9]+:[0-9]+: ' "$scratch/log" | sort -u | head -100)"
+exit 1
