@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"log/slog"
 	"testing"
-	"time"
 
 	"go.mau.fi/whatsmeow"
 	wastore "go.mau.fi/whatsmeow/store"
@@ -24,9 +23,7 @@ import (
 // So each of ours is compared with the stanza of whatsmeow's closest public function. A new hand-written stanza needs a
 // row here.
 //
-// Mutations are hand-written even where the stanzas are equal. whatsmeow's functions have no NoRetry option: they
-// resend a query after a reconnect, so a change could be applied twice, or be reported as not sent. Comments in the
-// table say what else a function would lose.
+// Prefer whatsmeow's function, called through conn.Conn.RunOnce or RunQuery. Comments in the table say what a function would lose.
 
 // stanzaCase is a hand-written stanza and its counterpart.
 type stanzaCase struct {
@@ -139,49 +136,23 @@ func (fx *stanzaFixture) peopleCases() []stanzaCase {
 
 func (fx *stanzaFixture) groupSettingCases() []stanzaCase {
 	ctx, wa := fx.ctx, fx.wa
-	type settings = account.GroupSettings
-	set := func(name string, to settings, theirs func() error) stanzaCase {
-		return stanzaCase{name, "w:g2 set", fx.do(&account.ChangeGroup{ID: fx.id, GroupSettings: to}), func() { _ = theirs() }, nil}
-	}
 	describe := func(name, text string, hasPrevious bool) stanzaCase {
-		return set(name, settings{Description: &text}, func() error {
-			if hasPrevious {
-				return wa.SetGroupTopic(ctx, fx.jid, wa.GenerateMessageID(), "", text)
+		change := &account.ChangeGroup{ID: fx.id, GroupSettings: account.GroupSettings{Description: &text}}
+		return stanzaCase{name, "w:g2 set", fx.do(change), func() {
+			previous := wa.GenerateMessageID()
+			if !hasPrevious {
+				previous = ""
+				fx.changeGroup(fx.id, server.GroupChange{Description: new("")}) // whatsmeow looks up the previous one
 			}
-			fx.changeGroup(fx.id, server.GroupChange{Description: new("")}) // whatsmeow looks up the previous one
-			return wa.SetGroupTopic(ctx, fx.jid, "", "", text)
-		})
+			_ = wa.SetGroupTopic(ctx, fx.jid, previous, "", text)
+		}, nil}
 	}
-	file := fileOf("image", grayPNG(fx.t))
-	square, err := fx.s.media.GroupPicture(ctx, file)
-	if err != nil {
-		fx.t.Fatal(err)
-	}
-	cases := []stanzaCase{
-		set("set the subject", settings{Subject: new("Team")}, func() error { return wa.SetGroupName(ctx, fx.jid, "Team") }),
+	// For a first description, SetGroupTopic reads the group again, and drops the code and backoff if that query fails.
+	return []stanzaCase{
 		describe("add a description", "first", false),
 		describe("replace the description", "second", true),
 		describe("delete the description", "", true),
-		{"set the picture", "w:profile:picture set", fx.do(&account.SetPicture{ID: fx.id, File: file}),
-			func() { _, _ = wa.SetGroupPhoto(ctx, fx.jid, square) }, nil},
-		{"remove the picture", "w:profile:picture set", fx.do(&account.SetPicture{ID: fx.id}),
-			func() { _, _ = wa.SetGroupPhoto(ctx, fx.jid, nil) }, nil},
 	}
-	for _, on := range []bool{true, false} {
-		state, mode, seconds := "off", types.GroupMemberAddModeAdmin, 0
-		if on {
-			state, mode, seconds = "on", types.GroupMemberAddModeAllMember, 86400
-		}
-		cases = append(cases,
-			set("announce "+state, settings{Announce: &on}, func() error { return wa.SetGroupAnnounce(ctx, fx.jid, on) }),
-			set("locked "+state, settings{Locked: &on}, func() error { return wa.SetGroupLocked(ctx, fx.jid, on) }),
-			set("approval "+state, settings{JoinApproval: &on}, func() error { return wa.SetGroupJoinApprovalMode(ctx, fx.jid, on) }),
-			set("members add "+state, settings{MembersAdd: &on}, func() error { return wa.SetGroupMemberAddMode(ctx, fx.jid, mode) }),
-			set("timer "+state, settings{Disappearing: &seconds}, func() error {
-				return wa.SetDisappearingTimer(ctx, fx.jid, time.Duration(seconds)*time.Second, time.Time{})
-			}))
-	}
-	return cases
 }
 
 func (fx *stanzaFixture) groupReadCases() []stanzaCase {
@@ -226,6 +197,7 @@ func (fx *stanzaFixture) memberCases() []stanzaCase {
 			"+ iq/create/description", "+ iq/create/description id=MESSAGE_ID", "+ iq/create/description/body",
 			"+ iq/create/description/body: rules"}}),
 	}
+	// Members are written and parsed by the code that creating a group needs anyway.
 	for _, action := range []string{"promote", "demote", "remove", "add"} {
 		cases = append(cases, stanzaCase{action + " a member", "w:g2 set",
 			fx.do(&account.ChangeMembers{Key: action, ID: fx.id, Action: action, People: []string{friend}}),
@@ -238,8 +210,6 @@ func (fx *stanzaFixture) memberCases() []stanzaCase {
 	}
 	code := fx.group(fx.addOwnGroup()).Invite
 	return append(cases,
-		stanzaCase{"renew the link", "w:g2 set", fx.do(&account.RenewLink{ID: fx.id}),
-			func() { _, _ = wa.GetGroupInviteLink(ctx, fx.jid, true) }, nil},
 		// JoinGroupWithLink doesn't say whether the account has joined or waits for approval.
 		stanzaCase{"join", "w:g2 set", fx.do(&account.JoinGroup{Code: code}), func() { _, _ = wa.JoinGroupWithLink(ctx, code) }, nil},
 		// LeaveGroup ignores an error inside the result.

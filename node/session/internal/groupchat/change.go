@@ -3,8 +3,6 @@ package groupchat
 import (
 	waBinary "go.mau.fi/whatsmeow/binary"
 	"go.mau.fi/whatsmeow/types"
-
-	"session-manager/node/account"
 )
 
 // MembersQuery returns the query that adds, removes, promotes or demotes people; action is WhatsApp's name for the
@@ -33,48 +31,20 @@ func Rows(resp *waBinary.Node, action string) []waBinary.Node {
 	return rows.GetChildren()
 }
 
-// Change is a query that changes one setting of a group.
-type Change struct {
-	Field string // the setting's name in the API
-	Query waBinary.Node
-}
+// DescriptionQuery returns the query that sets a description, or deletes it if text is empty. previous is the ID of the current
+// description, or "", and id is the ID for the new one. WhatsApp rejects a description that doesn't name its predecessor.
+func DescriptionQuery(text, previous, id string) waBinary.Node {
+	n := waBinary.Node{Tag: "description", Attrs: waBinary.Attrs{"id": id}}
+	if previous != "" {
+		n.Attrs["prev"] = previous
+	}
 
-// Changes returns the queries that apply the wanted settings. previous is the ID of the current description, or "", and
-// id is the ID for the new one. WhatsApp rejects a description that doesn't name its predecessor.
-func Changes(want account.GroupSettings, previous, id string) (list []Change) {
-	if want.Description != nil && *want.Description+previous != "" { // skip deleting a description that doesn't exist
-		n := waBinary.Node{Tag: "description", Attrs: waBinary.Attrs{"id": id}, Content: body(*want.Description)}
-		if previous != "" {
-			n.Attrs["prev"] = previous
-		}
-		if *want.Description == "" { // WhatsApp doesn't respond to an empty body
-			n.Attrs["delete"], n.Content = "true", nil
-		}
-		list = append(list, Change{"description", n})
+	if text == "" { // WhatsApp doesn't respond to an empty body
+		n.Attrs["delete"] = "true"
+	} else {
+		n.Content = body(text)
 	}
-	if want.Subject != nil {
-		list = append(list, Change{"subject", waBinary.Node{Tag: "subject", Content: []byte(*want.Subject)}})
-	}
-	for _, flag := range []struct {
-		field   string
-		want    *bool
-		on, off waBinary.Node
-	}{
-		{"announce", want.Announce, waBinary.Node{Tag: "announcement"}, waBinary.Node{Tag: "not_announcement"}},
-		{"locked", want.Locked, waBinary.Node{Tag: "locked"}, waBinary.Node{Tag: "unlocked"}},
-		{"join_approval", want.JoinApproval, approval(true), approval(false)},
-		{"members_can_add", want.MembersAdd, addMode(true), addMode(false)},
-	} {
-		if flag.want != nil && *flag.want {
-			list = append(list, Change{flag.field, flag.on})
-		} else if flag.want != nil {
-			list = append(list, Change{flag.field, flag.off})
-		}
-	}
-	if want.Disappearing != nil {
-		list = append(list, Change{"disappearing_seconds", timer(*want.Disappearing)})
-	}
-	return list
+	return n
 }
 
 // DescriptionID returns the ID of the description in a <group> node, or "" if it has none.
@@ -98,19 +68,12 @@ func approval(on bool) waBinary.Node {
 	}}
 }
 
-func addMode(everybody bool) waBinary.Node {
-	mode := types.GroupMemberAddModeAdmin
+// AddMode returns WhatsApp's name for who may add members.
+func AddMode(everybody bool) types.GroupMemberAddMode {
 	if everybody {
-		mode = types.GroupMemberAddModeAllMember
+		return types.GroupMemberAddModeAllMember
 	}
-	return waBinary.Node{Tag: "member_add_mode", Content: []byte(mode)}
-}
-
-func timer(seconds int) waBinary.Node {
-	if seconds == 0 {
-		return waBinary.Node{Tag: "not_ephemeral"}
-	}
-	return waBinary.Node{Tag: "ephemeral", Attrs: waBinary.Attrs{"expiration": seconds}}
+	return types.GroupMemberAddModeAdmin
 }
 
 // ReadJoined parses the response to an InviteQuery that joins a group. pending reports whether an admin must approve

@@ -14,7 +14,8 @@ func CreateQuery(key string, settings account.GroupSettings, people []Candidate,
 	if !community.IsEmpty() {
 		content = append(content, waBinary.Node{Tag: "linked_parent", Attrs: waBinary.Attrs{"jid": community}})
 	}
-	content = append(content, addMode(settings.MembersAdd == nil || *settings.MembersAdd))
+	mode := AddMode(settings.MembersAdd == nil || *settings.MembersAdd)
+	content = append(content, waBinary.Node{Tag: "member_add_mode", Content: []byte(mode)})
 	if isOn(settings.Locked) {
 		content = append(content, waBinary.Node{Tag: "locked"})
 	}

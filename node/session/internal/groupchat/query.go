@@ -31,14 +31,9 @@ func Query() waBinary.Node {
 	return waBinary.Node{Tag: "query", Attrs: waBinary.Attrs{"request": "interactive"}}
 }
 
-// InviteQuery returns the query for the group of an invite code, whose response Row parses. With an empty code, it
-// returns the query for a group's own code, whose response ReadInvite parses.
+// InviteQuery returns the query for the group of an invite code, whose response Row parses.
 func InviteQuery(code string) waBinary.Node {
-	n := waBinary.Node{Tag: "invite"}
-	if code != "" {
-		n.Attrs = waBinary.Attrs{"code": code}
-	}
-	return n
+	return waBinary.Node{Tag: "invite", Attrs: waBinary.Attrs{"code": code}}
 }
 
 // RequestsQuery returns the query for the pending requests to join a group. ReadRequests parses the response.
@@ -66,15 +61,6 @@ func Row(resp *waBinary.Node) (*waBinary.Node, error) {
 		return nil, missingNodeError("group")
 	}
 	return &row, nil
-}
-
-// ReadInvite returns the code of a group's link.
-func ReadInvite(resp *waBinary.Node) (string, error) {
-	invite, ok := resp.GetOptionalChildByTag("invite")
-	if !ok {
-		return "", missingNodeError("invite")
-	}
-	return invite.AttrGetter().OptionalString("code"), nil
 }
 
 // ReadRequests returns the pending requests to join a group.

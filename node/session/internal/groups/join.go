@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
+	"go.mau.fi/whatsmeow"
 	waBinary "go.mau.fi/whatsmeow/binary"
 	"go.mau.fi/whatsmeow/types"
 
@@ -77,10 +79,11 @@ func (s *Service) RenewLink(ctx context.Context, c *account.RenewLink) error {
 	if err != nil {
 		return err
 	}
-	resp, err := s.mutateGroups(ctx, group, groupchat.InviteQuery(""))
-	if err != nil {
-		return s.explainRejection(ctx, group, err)
-	}
-	c.Code, err = groupchat.ReadInvite(resp)
-	return err
+
+	err = s.conn.RunOnce(ctx, func(ctx context.Context, client *whatsmeow.Client) error {
+		link, err := client.GetGroupInviteLink(ctx, group, true)
+		c.Code = strings.TrimPrefix(link, whatsmeow.InviteLinkPrefix)
+		return err
+	})
+	return s.explainRejection(ctx, group, err)
 }

@@ -5,11 +5,10 @@ import (
 	"errors"
 	"fmt"
 
-	waBinary "go.mau.fi/whatsmeow/binary"
+	"go.mau.fi/whatsmeow"
 
 	"session-manager/node/account"
 	"session-manager/node/session/internal/addr"
-	"session-manager/node/session/internal/conn"
 )
 
 // SetPicture sets or removes the picture of a group. Both are idempotent. It fails with ErrNotAdmin, ErrNotInGroup,
@@ -19,15 +18,19 @@ func (s *Service) SetPicture(ctx context.Context, c *account.SetPicture) error {
 	if err != nil {
 		return err
 	}
-	query := conn.IQ{Namespace: "w:profile:picture", Type: "set", Target: group}
+
+	var square []byte // nil removes the picture
 	if c.File != nil {
-		square, err := s.media.GroupPicture(ctx, c.File)
-		if err != nil {
+		if square, err = s.media.GroupPicture(ctx, c.File); err != nil {
 			return err
 		}
-		query.Content = []waBinary.Node{{Tag: "picture", Attrs: waBinary.Attrs{"type": "image"}, Content: square}}
 	}
-	resp, err := s.conn.Mutate(ctx, query)
+
+	var id string
+	err = s.conn.RunOnce(ctx, func(ctx context.Context, client *whatsmeow.Client) (err error) {
+		id, err = client.SetGroupPhoto(ctx, group, square)
+		return err
+	})
 	var rejection *account.RejectedError
 	if errors.As(err, &rejection) && rejection.Code == 406 {
 		return fmt.Errorf("%w: WhatsApp rejected this picture", account.ErrFileUnsupported)
@@ -35,8 +38,10 @@ func (s *Service) SetPicture(ctx context.Context, c *account.SetPicture) error {
 	if err != nil {
 		return s.explainRejection(ctx, group, err)
 	}
+
 	s.contacts.InvalidatePicture(group)
-	picture, _ := resp.GetOptionalChildByTag("picture")
-	c.PictureID = picture.AttrGetter().OptionalString("id")
+	if c.File != nil { // whatsmeow returns a placeholder after a removal
+		c.PictureID = id
+	}
 	return nil
 }

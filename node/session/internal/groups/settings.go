@@ -4,6 +4,9 @@ import (
 	"context"
 	"time"
 
+	"go.mau.fi/whatsmeow"
+	"go.mau.fi/whatsmeow/types"
+
 	"session-manager/node/account"
 	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/groupchat"
@@ -28,12 +31,25 @@ func (s *Service) ChangeGroup(ctx context.Context, c *account.ChangeGroup) error
 	if err != nil {
 		return err
 	}
-	for _, change := range groupchat.Changes(c.GroupSettings, groupchat.DescriptionID(row), client.GenerateMessageID()) {
-		if _, err := s.mutateGroups(ctx, group, change.Query); err != nil {
+
+	if c.Description != nil && *c.Description+groupchat.DescriptionID(row) != "" { // skip deleting a description that doesn't exist
+		query := groupchat.DescriptionQuery(*c.Description, groupchat.DescriptionID(row), client.GenerateMessageID())
+		if _, err := s.mutateGroups(ctx, group, query); err != nil {
 			return s.explainRejection(ctx, group, err)
 		}
-		c.Applied = append(c.Applied, change.Field)
+		c.Applied = append(c.Applied, "description")
 	}
+
+	for _, change := range settingChanges(group, c.GroupSettings) {
+		if !change.wanted {
+			continue
+		}
+		if err := s.conn.RunOnce(ctx, change.apply); err != nil {
+			return s.explainRejection(ctx, group, err)
+		}
+		c.Applied = append(c.Applied, change.field)
+	}
+
 	set(&current.Subject, c.Subject)
 	set(&current.Description, c.Description)
 	set(&current.Announce, c.Announce)
@@ -45,6 +61,37 @@ func (s *Service) ChangeGroup(ctx context.Context, c *account.ChangeGroup) error
 	}
 	c.Group = current
 	return nil
+}
+
+// settingChange is the whatsmeow call that changes one setting of a group.
+type settingChange struct {
+	field  string // the setting's name in the API
+	wanted bool
+	apply  func(context.Context, *whatsmeow.Client) error
+}
+
+// settingChanges returns the calls for all settings except the description, in the order in which they are applied.
+func settingChanges(group types.JID, want account.GroupSettings) []settingChange {
+	return []settingChange{
+		{"subject", want.Subject != nil, func(ctx context.Context, client *whatsmeow.Client) error {
+			return client.SetGroupName(ctx, group, *want.Subject)
+		}},
+		{"announce", want.Announce != nil, func(ctx context.Context, client *whatsmeow.Client) error {
+			return client.SetGroupAnnounce(ctx, group, *want.Announce)
+		}},
+		{"locked", want.Locked != nil, func(ctx context.Context, client *whatsmeow.Client) error {
+			return client.SetGroupLocked(ctx, group, *want.Locked)
+		}},
+		{"join_approval", want.JoinApproval != nil, func(ctx context.Context, client *whatsmeow.Client) error {
+			return client.SetGroupJoinApprovalMode(ctx, group, *want.JoinApproval)
+		}},
+		{"members_can_add", want.MembersAdd != nil, func(ctx context.Context, client *whatsmeow.Client) error {
+			return client.SetGroupMemberAddMode(ctx, group, groupchat.AddMode(*want.MembersAdd))
+		}},
+		{"disappearing_seconds", want.Disappearing != nil, func(ctx context.Context, client *whatsmeow.Client) error {
+			return client.SetDisappearingTimer(ctx, group, time.Duration(*want.Disappearing)*time.Second, time.Time{})
+		}},
+	}
 }
 
 // set copies *other to *value unless other is nil.
