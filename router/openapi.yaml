@@ -878,6 +878,7 @@ paths:
         "409": {$ref: "#/components/responses/Conflict"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
   /passkey:
@@ -973,6 +974,7 @@ paths:
         "410": {$ref: "#/components/responses/Gone"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
@@ -1900,6 +1902,8 @@ paths:
       summary: Get the items of a cart
       description: |-
         Asks WhatsApp for the items of a stored message of the type `order`. The account must be online.
+
+        This route is unverified: WhatsApp may have retired its query. In that case, it always fails with `ORDER_UNAVAILABLE`.
 
         Required scope: `read`.
       parameters:
@@ -6123,6 +6127,7 @@ paths:
         "410": {$ref: "#/components/responses/Gone"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
   /docs:
@@ -8363,7 +8368,7 @@ components:
             - `INDEXING` (503): The request needs an older message, and the account's events are still being indexed after an upgrade
             - `MESSAGE_DELETED` (409): The message has been deleted, so it can't be edited, deleted or reacted to, and its order can't be read
             - `NOT_AN_ORDER` (404): The message isn't a cart, so it has no items
-            - `ORDER_UNAVAILABLE` (410): The cart was stored without the token for its items, or WhatsApp doesn't have it
+            - `ORDER_UNAVAILABLE` (410): The cart was stored without the token for its items, or WhatsApp doesn't provide them
             - `NOT_ADMIN` (403): The account isn't an admin of the group or channel
             - `IDEMPOTENCY_KEY_REUSED` (422): The `Idempotency-Key` was already used for a different request
             - `NOT_ON_WHATSAPP` (404): The number or LID isn't on WhatsApp

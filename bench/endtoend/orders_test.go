@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/testkit/cluster"
@@ -57,6 +58,10 @@ func TestCartListsItsItems(t *testing.T) {
 	want(receive(`{"orderMessage":{"orderID":"9","token":"dA=="}}`), 410, "ORDER_UNAVAILABLE")
 	want(receive(`{"conversation":"Hi"}`), 404, "NOT_AN_ORDER")
 	want("UNKNOWN", 404, "MESSAGE_NOT_FOUND")
+
+	// WhatsApp has retired the query.
+	f.must(f.Emulator.SetFault(waitCtx(t), fault.Fault{Kind: fault.IQ, Number: cluster.NumberOf(c), XMLNS: "fb:thrift_iq", Code: 501}))
+	want(id, 410, "ORDER_UNAVAILABLE")
 
 	deletion, err := f.Emulator.Revoke(waitCtx(t), f.ana, phone.SendRequest{ID: id})
 	f.must(err)

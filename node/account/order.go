@@ -2,7 +2,7 @@ package account
 
 import "session-manager/node/codes"
 
-// ErrOrderUnavailable means that an order was stored without its token, or that WhatsApp doesn't have it.
+// ErrOrderUnavailable means that an order was stored without its token, or that WhatsApp doesn't provide its items.
 var ErrOrderUnavailable = codes.OrderUnavailable.New("the order's items are unavailable")
 
 // Commands about orders.

@@ -194,7 +194,7 @@ var (
 	NotAnOrder       = add("NOT_AN_ORDER", 404, "This message is not an order", "The message isn't a cart, so it has no items")
 	OrderUnavailable = add("ORDER_UNAVAILABLE", 410,
 		"The order was stored without its token, or WhatsApp doesn't have it; look at the cart on the phone",
-		"The cart was stored without the token for its items, or WhatsApp doesn't have it")
+		"The cart was stored without the token for its items, or WhatsApp doesn't provide them")
 	NotAdmin = add("NOT_ADMIN", 403, "Only group admins can do this; ask one to make this account an admin",
 		"The account isn't an admin of the group or channel")
 	KeyReused = add("IDEMPOTENCY_KEY_REUSED", 422, "Idempotency-Key was already used with a different body",

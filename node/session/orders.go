@@ -27,7 +27,7 @@ func (s *Session) readOrder(ctx context.Context, c *account.ReadOrder) error {
 		details, err = client.GetOrderDetails(ctx, stored.GetOrderID(), stored.GetToken())
 		return err
 	})
-	if conn.QueryErrorCode(err) == 404 {
+	if code := conn.QueryErrorCode(err); code == 404 || code == conn.CodeNotImplemented {
 		return account.ErrOrderUnavailable
 	} else if err != nil {
 		return s.conn.QueryError(err)

@@ -62,15 +62,14 @@ func (p *pairer) PairByCode(ctx context.Context, phone string) (account.Pairing,
 		return account.Pairing{}, err
 	}
 	code, err := p.requestCode(ctx, client, number)
-	var rejection *account.RejectedError
-	if other := numberform.Other(number); errors.As(err, &rejection) && rejection.Code != conn.CodeRateOverLimit && other != "" {
+	if other := numberform.Other(number); isInputRejected(err) && other != "" {
 		// WhatsApp may know the account by the other national form, and only linked devices can look that up.
 		otherCode, otherErr := p.requestCode(ctx, client, other)
-		if second := (*account.RejectedError)(nil); !errors.As(otherErr, &second) || second.Code == conn.CodeRateOverLimit {
+		if !isInputRejected(otherErr) {
 			code, err = otherCode, otherErr
 		}
 	}
-	if errors.As(err, &rejection) && rejection.Code != conn.CodeRateOverLimit {
+	if isInputRejected(err) {
 		return account.Pairing{}, fmt.Errorf("%w: %w", account.ErrInvalidPhone, err)
 	}
 	if err != nil {
@@ -120,6 +119,12 @@ func (p *pairer) unpairedClient() (*whatsmeow.Client, error) {
 	return current.Client, nil
 }
 
+// isInputRejected reports whether WhatsApp rejected a request because of the number or the passkey in it.
+func isInputRejected(err error) bool {
+	rejection, ok := errors.AsType[*account.RejectedError](err)
+	return ok && rejection.Code != conn.CodeRateOverLimit && rejection.Code != conn.CodeNotImplemented
+}
+
 // pairingError translates a whatsmeow error into one of package account.
 func (p *pairer) pairingError(err error) error {
 	if err == nil {
@@ -154,8 +159,7 @@ func (p *pairer) SubmitPasskey(ctx context.Context, credential []byte) error {
 			account.ErrInvalidPasskey)
 	}
 	err = p.pairingError(p.conn.SafeCall(func() error { return client.SendPasskeyResponse(ctx, &response) }))
-	var rejection *account.RejectedError
-	if errors.As(err, &rejection) && rejection.Code != conn.CodeRateOverLimit {
+	if isInputRejected(err) {
 		return fmt.Errorf("%w: %w", account.ErrInvalidPasskey, err)
 	}
 	return err

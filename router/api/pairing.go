@@ -138,8 +138,7 @@ var errPending = errors.New(reasonPending)
 
 // rejectPairing maps the error of a pairing step to a response.
 func rejectPairing(req *call.Request, err error) call.Response {
-	var rejected *account.RejectedError
-	limited := errors.As(err, &rejected) && rejected.Code == account.RejectedRate
+	rejected, _ := errors.AsType[*account.RejectedError](err)
 	var restricted *account.RestrictedError
 	switch {
 	case errors.Is(err, errPending):
@@ -173,7 +172,7 @@ func rejectPairing(req *call.Request, err error) call.Response {
 				"); sign the request from GET /passkey with the account's own passkey")
 	case errors.Is(err, account.ErrInvalidPasskey):
 		return req.Reject(codes.InvalidRequest, err.Error())
-	case limited:
+	case rejected != nil:
 		return whatsAppFailure(rejected).response(req)
 	case OwnerMoved(err):
 		return RejectError(req, err)

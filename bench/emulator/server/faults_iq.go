@@ -11,7 +11,7 @@ import (
 var iqTexts = map[int]string{
 	400: "bad-request", 401: "not-authorized", 403: "forbidden", 404: "item-not-found", 405: "not-allowed", 406: "not-acceptable",
 	409: "conflict", 410: "gone", 419: "resource-limit", 423: "locked", 429: "rate-overlimit", 436: "growth-locked",
-	500: "internal-server-error", 503: "service-unavailable", 530: "partial-server-error",
+	500: "internal-server-error", 501: "feature-not-implemented", 503: "service-unavailable", 530: "partial-server-error",
 }
 
 // iqFault applies the iq fault to a query. It returns the error to respond with, or reports that no response is sent.

@@ -181,7 +181,7 @@ func (e *collectionError) Error() string {
 
 // isPermanent reports whether the server has rejected the request itself.
 func (e *collectionError) isPermanent() bool {
-	return e.code >= 400 && e.code < 500 && e.code != conn.CodeRateOverLimit
+	return conn.IsRejectionCode(e.code) && e.code != conn.CodeRateOverLimit
 }
 
 // collectionIn returns the named collection in the response to a syncQuery.

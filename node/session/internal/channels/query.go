@@ -30,7 +30,7 @@ func isPartial(err error) bool { return errors.As(err, new(types.GraphQLError)) 
 // graphQLRejection returns the rejection in the errors of a GraphQL response, or nil if WhatsApp failed for reasons of its own.
 func (s Service) graphQLRejection(what string, err error) error {
 	failure, _ := errors.AsType[types.GraphQLError](err)
-	if code := failure.Extensions.ErrorCode; code >= 400 && code < 500 {
+	if code := failure.Extensions.ErrorCode; conn.IsRejectionCode(code) {
 		return s.Conn.QueryRejection(what, code, new(waBinary.Node))
 	}
 	return nil

@@ -218,7 +218,6 @@ func (t *Tracker) queryLimits(code int) (changes []limitChange, err error) {
 
 // isTemporary reports whether a query that failed with err may succeed later.
 func isTemporary(err error) bool {
-	const notImplemented = 501
 	code := conn.QueryErrorCode(err)
-	return conn.IsDisconnect(err) || code == conn.CodeRateOverLimit || code >= 500 && code != notImplemented
+	return conn.IsDisconnect(err) || code == conn.CodeRateOverLimit || code >= 500 && code != conn.CodeNotImplemented
 }

@@ -28,10 +28,10 @@ func (c *Conn) TranslateError(err error) error {
 		return fmt.Errorf("%w: %w", account.ErrNotInGroup, err)
 	case errors.Is(err, whatsmeow.ErrIQTimedOut):
 		return fmt.Errorf("%w: %w", account.ErrNoResponse, err)
+	case errors.As(err, &query) && IsRejectionCode(query.Code):
+		return c.newRejection(query.Code)
 	case errors.As(err, &query) && query.Code >= 500:
 		return fmt.Errorf("%w: %w", account.ErrNoResponse, err)
-	case errors.As(err, &query) && query.Code >= 400:
-		return c.newRejection(query.Code)
 	}
 	return nil
 }
@@ -129,7 +129,7 @@ func (c *Conn) LookupError(err error) error {
 		return &account.ThrottledError{Remaining: throttled.Left}
 	case errors.As(err, &exhausted):
 		return &account.DailyLimitError{Remaining: exhausted.Left}
-	case errors.As(err, &rejected) && rejected.Code >= 400 && rejected.Code < 500:
+	case errors.As(err, &rejected) && IsRejectionCode(rejected.Code):
 		return c.newRejection(rejected.Code)
 	case errors.As(err, &rejected), errors.Is(err, lookup.ErrNoResponse), errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("%w: %w", account.ErrNoResponse, err)

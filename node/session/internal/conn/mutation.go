@@ -30,7 +30,7 @@ func (c *Conn) Mutate(ctx context.Context, query IQ) (*waBinary.Node, error) {
 }
 
 // RunMutation is like Mutate, but calls a whatsmeow function that sends the query. whatsmeow may repeat the query after a reconnection, so
-// the change must be idempotent. A GraphQL error with a 4xx code counts as a rejection.
+// the change must be idempotent. A GraphQL error counts as the query's error.
 func (c *Conn) RunMutation(ctx context.Context, change func(context.Context, *whatsmeow.Client) error) error {
 	limit, ok := AttemptDeadline(ctx)
 	if !ok {
@@ -64,7 +64,7 @@ func (c *Conn) mutationError(err error) error {
 	switch {
 	case err == nil || IsOwnershipError(err):
 		return err
-	case errors.As(err, &rejected) && rejected.Code >= 400 && rejected.Code < 500:
+	case errors.As(err, &rejected) && IsRejectionCode(rejected.Code):
 		return c.QueryRejection("change", rejected.Code, rejected.ErrorNode)
 	case errors.Is(err, whatsmeow.ErrNotConnected), errors.Is(err, whatsmeow.ErrNotLoggedIn): // no frame was transmitted
 		return fmt.Errorf("%w: %w", account.ErrNotReady, err)

@@ -20,6 +20,15 @@ const QueryTimeout = 10 * time.Second
 // CodeRateOverLimit is WhatsApp's error code for too many requests.
 const CodeRateOverLimit = 429
 
+// CodeNotImplemented is WhatsApp's error code for a query that it has retired.
+const CodeNotImplemented = 501
+
+// IsRejectionCode reports whether an error code means that WhatsApp refused a query. Other codes are failures of its servers, which may
+// be temporary, and may occur after a change was applied.
+func IsRejectionCode(code int) bool {
+	return code >= 400 && code < 500 || code == CodeNotImplemented
+}
+
 // Query sends a query once, without retrying. If query.To is empty, it goes to WhatsApp's server. Query returns
 // whatsmeow's errors and ownership errors untranslated; see QueryError.
 func (c *Conn) Query(ctx context.Context, query IQ) (resp *waBinary.Node, err error) {
@@ -70,7 +79,7 @@ func (c *Conn) QueryMex(ctx context.Context, queryID string, variables any) (dat
 // QueryError translates the error of a query that changes nothing. A broken connection becomes ErrNotReady: the caller may repeat it.
 func (c *Conn) QueryError(err error) error {
 	var rejected *whatsmeow.IQError
-	if errors.As(err, &rejected) && rejected.Code >= 400 && rejected.Code < 500 {
+	if errors.As(err, &rejected) && IsRejectionCode(rejected.Code) {
 		return c.QueryRejection("query", rejected.Code, rejected.ErrorNode)
 	}
 	return c.CheckError(err)

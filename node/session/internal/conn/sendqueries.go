@@ -42,7 +42,7 @@ func (c *Conn) WatchQueries(ctx context.Context, to types.JID) (_ context.Contex
 	}
 }
 
-// fail cancels the message, unless the error is permanent: a device that no longer exists must not block a chat.
+// fail cancels the message, unless the error is a permanent 4xx: a device that no longer exists must not block a chat.
 func (w *queryWatch) fail(err error) {
 	switch code := QueryErrorCode(err); {
 	case code == 0 && !IsDisconnect(err):

@@ -56,7 +56,7 @@ func (s *Service) LinkSubgroup(ctx context.Context, c *account.LinkSubgroup) err
 	}
 
 	// WhatsApp also refuses a change that an earlier attempt has made, so only the list tells whether the request has failed.
-	isRefusal := code >= 400 && code < 500
+	isRefusal := conn.IsRejectionCode(code)
 	subgroups, err := s.ListSubgroups(ctx, c.Community)
 	if err != nil && !isRefusal && !conn.IsOwnershipError(err) {
 		return fmt.Errorf("%w: WhatsApp didn't confirm the change: %v", ownership.ErrUnknownOutcome, err)
