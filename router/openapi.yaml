@@ -1239,6 +1239,43 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /outbox/check:
+    post:
+      operationId: checkRecipients
+      tags: [outbox]
+      summary: Check recipients
+      description: |-
+        Checks up to 500 phone numbers before you queue messages to them. It stores nothing, and doesn't ask WhatsApp.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/CheckRecipientsRequest"}
+            example: {"to": ["(51) 98888-0103", "5,49116E+12"], "default_country": "BR"}
+      responses:
+        "200":
+          description: A result for each number, in the same order.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RecipientChecks"}
+              example:
+                results:
+                  - {"to": "(51) 98888-0103", "verdict": "ok", "number": "+5551988880103", "corrected": false, "new_chat": true}
+                  - {"to": "5,49116E+12", "verdict": "rounded", "number": null, "corrected": false, "new_chat": false}
+                opt_out_keywords: ["STOP"]
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /outbox/{id}:
     get:
       operationId: getOutboxItem
@@ -8768,6 +8805,45 @@ components:
       required: [canceled]
       properties:
         canceled: {type: integer, description: The number of items that this request canceled.}
+    CheckRecipientsRequest:
+      type: object
+      additionalProperties: false
+      required: [to]
+      properties:
+        to: {type: array, maxItems: 500, items: {type: string}, description: "The numbers, as people wrote them."}
+        default_country: {$ref: "#/components/schemas/DefaultCountry"}
+        national: {type: [boolean, "null"], description: Reads a number without a plus as one of `default_country` wherever it can be.}
+        forecast: {$ref: "#/components/schemas/ForecastRequest"}
+    ForecastRequest:
+      type: object
+      description: Asks when a batch would end. The batch can be larger than `to`, which may then be empty.
+      additionalProperties: false
+      required: [items]
+      properties:
+        items: {type: integer, minimum: 1, maximum: 1000000, description: The number of messages.}
+        new_chats: {type: [integer, "null"], minimum: 0, maximum: 1000000, description: How many of them start a chat.}
+        send_at: {type: [string, "null"], format: date-time, description: When they become due. The default is now.}
+    RecipientChecks:
+      type: object
+      required: [results, opt_out_keywords]
+      properties:
+        results: {type: array, items: {$ref: "#/components/schemas/RecipientCheck"}}
+        opt_out_keywords: {type: array, items: {type: string}, description: "The replies that opt a person out. Without any, STOP does nothing."}
+        ends_at: {type: string, format: date-time, description: "With `forecast`, about when the last message would leave."}
+    RecipientCheck:
+      type: object
+      required: [to, verdict, number, corrected, new_chat]
+      properties:
+        to: {type: string, description: The text that you passed.}
+        verdict:
+          type: string
+          description: Queue only `ok`, and `repeated` if the person should get several messages.
+          enum: [ok, invalid, incomplete, rounded, ambiguous, repeated, opted_out]
+        number: {type: [string, "null"], description: "The full number with a plus, to pass as `to`. `null` if it can't be read."}
+        person: {type: string, description: "Equal for all forms of one number, also across requests. Absent without `number`."}
+        corrected: {type: boolean, description: Whether a prefix that can't be part of the number was removed.}
+        new_chat: {type: boolean, description: Whether a message would start a chat.}
+        message: {type: string, description: An explanation for people. Don't parse it.}
     OutboxError:
       type: object
       required: [code, message]

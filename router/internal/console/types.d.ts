@@ -40,3 +40,13 @@ interface TabProps extends ViewProps {
 
 /** Swagger UI, which the API reference loads as a classic script. */
 declare function SwaggerUIBundle(options: object): void;
+
+/** One sheet of a workbook, a CSV file or pasted cells. */
+interface Sheet {
+  /** The sheet's name, or "" if its source has no names. */
+  name: string;
+  /** The cells as the spreadsheet shows them. Empty rows are included, so rows[0] is row 1. */
+  rows: string[][];
+  /** The same cells, but with all digits of a whole number whose format hides or groups some. Phone numbers are read from here. */
+  exact: string[][];
+}
