@@ -57,6 +57,7 @@ echo "testing whatsmeow $tried (previous: $previous)"
 
 if $run "$@" 2>&1 | tee "$scratch/log"; then
     summary "whatsmeow $tried passes (previous: $previous)."
+    [ "$tried" != "$previous" ] || summary "That version was already pinned, so there is nothing new to deploy."
     exit 0
 fi
 summary "whatsmeow $tried fails (previous: $previous). Build errors and failed tests:"
