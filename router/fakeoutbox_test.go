@@ -230,3 +230,11 @@ func parseChat(text string) (address.Chat, error) {
 func (*fakeOutbox) MayBeHidden(context.Context, ownership.Cliente, []address.Chat) (bool, error) {
 	return false, nil
 }
+
+func (*fakeOutbox) Standings(_ context.Context, _ ownership.Cliente, people []address.Chat) ([]batches.Standing, error) {
+	return make([]batches.Standing, len(people)), nil
+}
+
+func (*fakeOutbox) EndOf(_ context.Context, _ ownership.Cliente, d batches.Draft) (time.Time, error) {
+	return d.SendAt, nil
+}

@@ -21,7 +21,7 @@ var reachNoOne = map[string][]string{
 		"POST /{id}/subscribed_apps", "DELETE /{id}/subscribed_apps", "POST /{id}", "POST /{id}/media",
 		"DELETE /{id}", "PUT /opt-outs/{number}", "DELETE /opt-outs/{number}", "DELETE /outbox/{id}", "DELETE /outbox",
 		"DELETE /contacts/{number}/data", "PATCH /session/settings", "POST /opt-outs", "PATCH /batches/{tag...}", "PATCH /session/plan",
-		"PUT /chats/{chat}/bot-pause", "DELETE /chats/{chat}/bot-pause",
+		"PUT /chats/{chat}/bot-pause", "DELETE /chats/{chat}/bot-pause", "POST /outbox/check",
 	},
 	"it only queues messages, which obey the rules of POST /outbox when they leave": {"POST /chatwoot/{id}/{token}"},
 	"the account's connection": {

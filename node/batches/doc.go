@@ -5,5 +5,5 @@
 // and it covers only what is still stored.
 //
 // items.go lists items, results.go finds their results, and recipients.go their people. summary.go adds the results up, and forecast.go
-// has the prediction.
+// has the prediction. preview.go examines a batch that isn't queued yet.
 package batches

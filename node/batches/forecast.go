@@ -6,7 +6,6 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/address"
-	"session-manager/node/events/chats"
 	"session-manager/node/ownership"
 )
 
@@ -90,11 +89,13 @@ func (r *Reader) newForecast(ctx context.Context, c ownership.Cliente, item *acc
 // refine finds out whether the item starts a chat, and how many items are ahead of it.
 func (r *Reader) refine(ctx context.Context, c ownership.Cliente, f *forecast) error {
 	if f.startsChat {
-		written, err := r.hasWritten(ctx, c, f.item.To)
-		if err != nil {
-			return err
+		if person, err := r.ParseChat(f.item.To); err == nil { // otherwise the item will fail
+			standings, err := r.Standings(ctx, c, []address.Chat{person})
+			if err != nil {
+				return err
+			}
+			f.startsChat = standings[0].NewChat
 		}
-		f.startsChat = !written
 	}
 
 	if f.item.Priority > account.PriorityNormal {
@@ -102,37 +103,27 @@ func (r *Reader) refine(ctx context.Context, c ownership.Cliente, f *forecast) e
 		return nil
 	}
 
-	// An item competes with those that become due within one lifetime before it. If that period has begun, it includes the overdue ones.
-	since := f.from.Add(-f.item.ExpiresAt.Sub(f.from))
-	if since.Before(time.Now()) {
-		since = time.Time{}
-	}
-	n, err := r.Outbox.CountScheduled(ctx, c, since, f.item.SendAt, false, maxCounted)
-	if err == nil && f.startsChat && n < maxCounted {
-		var held int
-		held, err = r.Outbox.CountScheduled(ctx, c, since, f.item.SendAt, true, maxCounted-n)
-		n += held
-	}
-
+	n, err := r.countCompeting(ctx, c, f, maxCounted)
 	if n < maxCounted {
 		f.ahead = max(n-1, 0)
 	}
 	return err
 }
 
-// hasWritten reports whether the account has a stored message from a person.
-func (r *Reader) hasWritten(ctx context.Context, c ownership.Cliente, to string) (bool, error) {
-	names, err := r.ParseChat(to)
-	if err != nil {
-		return false, nil // the item will fail
+// countCompeting counts up to limit queued items that leave no later than the forecast's item.
+func (r *Reader) countCompeting(ctx context.Context, c ownership.Cliente, f *forecast, limit int) (int, error) {
+	// An item competes with those that become due within one lifetime before it. If that period has begun, it includes the overdue ones.
+	since := f.from.Add(-f.item.ExpiresAt.Sub(f.from))
+	if since.Before(time.Now()) {
+		since = time.Time{}
 	}
-	addresses, err := chats.Reader{Log: r.Log}.Addresses(ctx, c, names)
-	if err != nil {
-		return false, err
+	n, err := r.Outbox.CountScheduled(ctx, c, since, f.item.SendAt, false, limit)
+	if err == nil && f.startsChat && n < limit {
+		var held int
+		held, err = r.Outbox.CountScheduled(ctx, c, since, f.item.SendAt, true, limit-n)
+		n += held
 	}
-
-	positions, err := r.lastIncoming(ctx, c, addresses)
-	return len(positions) > 0, err
+	return n, err
 }
 
 // isLate reports whether the item expires before it leaves, or would if its wait were a tenth longer.

@@ -53,6 +53,8 @@ type Reader struct {
 	OptOuts  OptOuts
 	Settings Settings
 	LastGap  func(ctx context.Context, c ownership.Cliente) (account.Gap, error)
+	// HaveTokens returns the set of those JIDs from which an account has a privacy token.
+	HaveTokens func(ctx context.Context, c ownership.Cliente, jids []string) (map[string]bool, error)
 	// ParseChat returns the JIDs that a phone number or JID may mean, the likeliest first.
 	ParseChat func(text string) (address.Chat, error)
 }

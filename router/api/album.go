@@ -28,7 +28,7 @@ func (r *Fields) album(req *call.Request, m *account.Message) {
 	}
 	for i, raw := range list {
 		item := Fields{Raw: raw}
-		item.only([]string{"type", "file", "caption"})
+		item.Only([]string{"type", "file", "caption"})
 		kind, caption := item.Text("type"), item.Text("caption")
 		if kind != "image" && kind != "video" {
 			item.Fail("type must be image or video")

@@ -69,7 +69,7 @@ func (s *switches) apply(m *account.Message) {
 // choices reads the options that a message offers as replies.
 func (r *Fields) choices() *account.Choices {
 	c := Fields{Raw: Field[map[string]json.RawMessage](r, "choices", `{"kind","options"}`)}
-	c.only([]string{"kind", "options", "native"})
+	c.Only([]string{"kind", "options", "native"})
 	choices := &account.Choices{Kind: c.Text("kind"), Native: c.Bool("native")}
 	if choices.Kind != account.ButtonChoices && choices.Kind != account.ListChoices {
 		c.Fail("kind must be %s or %s", account.ButtonChoices, account.ListChoices)
@@ -83,7 +83,7 @@ func (r *Fields) choices() *account.Choices {
 	}
 	for _, in := range list {
 		o := Fields{Raw: in}
-		o.only([]string{"id", "title", "description"})
+		o.Only([]string{"id", "title", "description"})
 		option := account.Option{ID: o.Text("id"), Title: o.Text("title"), Description: o.Text("description")}
 		if option.ID == "" || strings.TrimSpace(option.Title) == "" || isLong(option.ID) || isLong(option.Title) || isLong(option.Description) {
 			o.Fail("id and title must be 1 to %[1]d characters, and description at most %[1]d", account.MaxTitle)

@@ -75,7 +75,7 @@ func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.M
 			if reason := call.CannotSchedule(in); reason != "" {
 				r.Fail("%s", reason)
 			}
-			r.only(slices.Concat([]string{"to", "cliente_id"}, sharedFields, own, routeFields))
+			r.Only(slices.Concat([]string{"to", "cliente_id"}, sharedFields, own, routeFields))
 		}
 		r.shared(m)
 	}
@@ -145,7 +145,7 @@ func (r *Fields) reference(name string) *account.Reference {
 	to := new(account.Reference)
 	if raw[0] == '{' {
 		inner := Fields{Raw: Field[map[string]json.RawMessage](r, name, "an object")}
-		inner.only([]string{"id", "sender", "text"})
+		inner.Only([]string{"id", "sender", "text"})
 		*to = account.Reference{ID: inner.Text("id"), Sender: inner.Text("sender"), Text: inner.Text("text")}
 		if inner.Problem != "" {
 			r.Fail("%s: %s", name, inner.Problem)
@@ -183,7 +183,7 @@ func (r *Fields) contacts(m *account.Message) {
 	parts := 0
 	for _, one := range list {
 		c := Fields{Raw: one}
-		c.only([]string{"name", "phone", "organization", "vcard"})
+		c.Only([]string{"name", "phone", "organization", "vcard"})
 		card := account.Card{Name: c.Text("name"), Phone: c.Text("phone"), Organization: c.Text("organization"), VCard: c.Text("vcard")}
 		parts += contactcard.Parts(card.VCard)
 		switch {
@@ -221,7 +221,7 @@ func (r *Fields) poll(m *account.Message) {
 		r.Fail("poll must be %s", want)
 		return
 	}
-	p.only([]string{"name", "options", "selectable", "multiple"})
+	p.Only([]string{"name", "options", "selectable", "multiple"})
 	poll := &account.Poll{Name: p.Text("name"), Options: p.Texts("options", maxOptions), Selectable: 1}
 	if selectable := Field[*int](&p, "selectable", "a number"); selectable != nil {
 		poll.Selectable = *selectable

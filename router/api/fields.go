@@ -8,6 +8,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"session-manager/node/account"
+	"session-manager/node/lib/numberplan"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
 )
@@ -25,7 +27,7 @@ func ReadFields(req *call.Request, fields ...string) Fields {
 		return Fields{Problem: req.DescribeBodyError(err)}
 	}
 	r := Fields{Raw: in}
-	r.only(fields)
+	r.Only(fields)
 	return r
 }
 
@@ -92,6 +94,20 @@ func (r *Fields) Numbers(limit int) []string {
 	return numbers
 }
 
+// Country reads the default country for numbers without a country code. It returns "" if there is none.
+func (r *Fields) Country() string {
+	raw := r.Raw["default_country"]
+	if jsonbody.IsNull(raw) {
+		return ""
+	}
+
+	country, ok := numberplan.Country(jsonbody.Literal(raw))
+	if !ok {
+		r.Fail("%s", account.ErrInvalidCountry)
+	}
+	return country
+}
+
 // Fail records a problem, unless there already is one.
 func (r *Fields) Fail(format string, args ...any) {
 	if r.Problem == "" {
@@ -99,8 +115,8 @@ func (r *Fields) Fail(format string, args ...any) {
 	}
 }
 
-// only records a problem if the object has a field that is not in names.
-func (r *Fields) only(names []string) {
+// Only records a problem if the object has a field that is not in names.
+func (r *Fields) Only(names []string) {
 	for name := range r.Raw {
 		if !slices.Contains(names, name) {
 			r.Fail("There is no field %s here: want %s", name, strings.Join(names, ", "))

@@ -28,7 +28,7 @@ func (r *Fields) file(req *call.Request, attached *account.File, kind string) *a
 		r.Fail("file must be %s", want)
 		return nil
 	}
-	f.only([]string{"url", "data", "message_id", "media_id", "chat", "sender", "mimetype", "filename"})
+	f.Only([]string{"url", "data", "message_id", "media_id", "chat", "sender", "mimetype", "filename"})
 	file, doubt := f.fileSource(attached)
 	req.RejectUnlessRetry(doubt)
 	file.Type, file.OwnOnly = kind, !req.CanRead() && (file.Of != nil || file.MediaID != "")

@@ -32,7 +32,7 @@ func (r *Fields) linkPreview(text string) *account.LinkPreview {
 		return new(account.LinkPreview)
 	}
 	p := Fields{Raw: Field[map[string]json.RawMessage](r, "link_preview", "an object")}
-	p.only([]string{"url", "title", "description", "image"})
+	p.Only([]string{"url", "title", "description", "image"})
 	preview := &account.LinkPreview{URL: p.Text("url"), Title: p.Text("title"), Description: p.Text("description"), Image: p.previewImage()}
 	switch {
 	case !strings.Contains(text, preview.URL):
@@ -58,7 +58,7 @@ func (r *Fields) previewImage() *account.File {
 	source := Fields{Raw: map[string]json.RawMessage{"url": raw}}
 	if raw[0] != '"' {
 		source.Raw = Field[map[string]json.RawMessage](r, "image", `a URL, {"url"} or {"data"}`)
-		source.only([]string{"url", "data"})
+		source.Only([]string{"url", "data"})
 	} else if strings.HasPrefix(r.Text("image"), "data:") {
 		source.Raw = map[string]json.RawMessage{"data": raw}
 	}

@@ -8,11 +8,9 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/address"
 	"session-manager/node/codes"
-	"session-manager/node/lib/numberplan"
 	"session-manager/node/ownership"
 	"session-manager/router/api"
 	"session-manager/router/call"
-	"session-manager/router/internal/jsonbody"
 	"session-manager/router/internal/rest"
 	"session-manager/router/keys"
 )
@@ -78,7 +76,7 @@ func (h *handler) Contact(ctx context.Context, req *call.Request, s account.Sess
 // Contacts handles POST /contacts/check.
 func (h *handler) Contacts(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	r := api.ReadFields(req, "numbers", "default_country")
-	check := account.CheckNumbers{Numbers: r.Numbers(MaxContacts), Country: readCountry(&r)}
+	check := account.CheckNumbers{Numbers: r.Numbers(MaxContacts), Country: r.Country()}
 	if r.Problem != "" {
 		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
@@ -95,20 +93,6 @@ func (h *handler) Contacts(ctx context.Context, req *call.Request, s account.Ses
 	return call.JSON(http.StatusOK, struct {
 		Results []checkedBody `json:"results"`
 	}{results})
-}
-
-// readCountry reads the default country for numbers without a country code. It returns "" if there is none.
-func readCountry(r *api.Fields) string {
-	raw := r.Raw["default_country"]
-	if jsonbody.IsNull(raw) {
-		return ""
-	}
-
-	country, ok := numberplan.Country(jsonbody.Literal(raw))
-	if !ok {
-		r.Fail("%s", account.ErrInvalidCountry)
-	}
-	return country
 }
 
 // About handles GET /contacts/{number}/about.

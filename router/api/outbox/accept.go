@@ -95,6 +95,7 @@ func (h *handler) accepted(ctx context.Context, req *call.Request, stores Stores
 	if mayExpire {
 		body.Warning = warningMayExpire
 	}
+	body.NumberWarning = numberWarning(item.To)
 
 	resp := call.JSON(http.StatusAccepted, body)
 	resp.Replayed = replayed

@@ -37,7 +37,9 @@ type itemBody struct {
 	SentAt       *string      `json:"sent_at"`
 	SentBy       *string      `json:"sent_by"` // also null for a key that is limited to chats
 
-	Warning string `json:"warning,omitempty"` // only in the response to POST /outbox
+	// Only the response to POST /outbox has these fields.
+	Warning       string `json:"warning,omitempty"`
+	NumberWarning string `json:"number_warning,omitempty"`
 }
 
 type contentBody struct {

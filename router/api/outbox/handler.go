@@ -2,7 +2,7 @@
 // so they work while the account is offline or moving. Package node/outbox sends the items.
 //
 // accept.go adds an item, after request.go has parsed it and check.go has validated it. items.go reads and cancels items, which
-// filter.go selects, and body.go and csv.go render. batches.go serves the items that share a tag.
+// filter.go selects, and body.go and csv.go render. batches.go serves the items that share a tag. numbers.go checks recipients.
 package outbox
 
 import (
@@ -49,6 +49,8 @@ type Reports interface {
 	Describe(ctx context.Context, c ownership.Cliente, item account.OutboxItem) (batches.Item, error)
 	MayExpire(ctx context.Context, c ownership.Cliente, item *account.OutboxItem) (bool, error)
 	Conditions(ctx context.Context, c ownership.Cliente, s account.Snapshot) (*account.OutboxConditions, error)
+	Standings(ctx context.Context, c ownership.Cliente, people []address.Chat) ([]batches.Standing, error)
+	EndOf(ctx context.Context, c ownership.Cliente, d batches.Draft) (time.Time, error)
 	Summary(ctx context.Context, c ownership.Cliente, tag string, since time.Time) (batches.Summary, error)
 	Summaries(ctx context.Context, c ownership.Cliente, cursor string, limit int) (list []batches.Summary, next string, err error)
 }
@@ -96,6 +98,8 @@ func Routes(base *api.Handler, cfg Config) []call.Action {
 		{Name: "outbox-add", Route: "POST /outbox", Scope: keys.Send,
 			Flags: call.HasBody | call.Slow | call.Idempotent | call.AcceptsFile | call.AcceptsAlbum | call.Replays | call.TakesCountry,
 			Query: "default_country", Local: h.withStores(h.accept)},
+		{Name: "outbox-check", Route: "POST /outbox/check", Scope: keys.Read, Flags: call.HasBody | call.Expensive | call.Slow | call.Repeatable,
+			Local: h.withStores(h.checkNumbers)},
 		{Name: "outbox", Route: "GET /outbox", Scope: keys.Read, Flags: call.Expensive | call.Slow | call.TakesCountry,
 			Query: "limit cursor state tag to default_country since result error format separator", Local: h.withStores(h.list)},
 		{Name: "outbox", Route: "GET /outbox/{id}", Scope: keys.Read, Local: h.withStores(h.show)},

@@ -22,6 +22,7 @@ func (a *app) buildOutbox() {
 	})
 	a.batches = &batches.Reader{
 		Outbox: a.store.Outbox, Log: a.eventSource(), OptOuts: a.store.OptOuts, Settings: a.store.Settings, ParseChat: address.Parse,
+		HaveTokens: a.store.Contacts.HaveTokens,
 		LastGap: func(ctx context.Context, c ownership.Cliente) (account.Gap, error) {
 			return device.ReadGap(ctx, a.store.DB, c)
 		},

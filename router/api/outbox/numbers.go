@@ -1,0 +1,182 @@
+package outbox
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"session-manager/node/account"
+	"session-manager/node/address"
+	"session-manager/node/batches"
+	"session-manager/node/codes"
+	"session-manager/node/lib/numberform"
+	"session-manager/node/lib/numberplan"
+	"session-manager/node/lib/phonenumber"
+	"session-manager/router/api"
+	"session-manager/router/call"
+	"session-manager/router/internal/jsonbody"
+	"session-manager/router/internal/rest"
+)
+
+const (
+	maxChecked    = 500
+	maxDraftItems = 1_000_000
+)
+
+type checksBody struct {
+	Results        []numberBody     `json:"results"`
+	OptOutKeywords account.Keywords `json:"opt_out_keywords"`
+	EndsAt         *string          `json:"ends_at,omitempty"`
+}
+
+type numberBody struct {
+	To        string  `json:"to"`
+	Verdict   string  `json:"verdict"`
+	Number    *string `json:"number"`
+	Person    string  `json:"person,omitempty"`
+	Corrected bool    `json:"corrected"`
+	NewChat   bool    `json:"new_chat"`
+	Message   string  `json:"message,omitempty"`
+}
+
+// checkNumbers handles POST /outbox/check.
+func (h *handler) checkNumbers(ctx context.Context, req *call.Request, stores Stores) call.Response {
+	f := api.ReadFields(req, "to", "default_country", "national", "forecast")
+	body := checksBody{Results: readNumbers(&f)}
+	draft := readDraft(&f)
+	if f.Problem != "" {
+		return req.Reject(codes.InvalidRequest, f.Problem)
+	}
+
+	settings, err := stores.Settings.Settings(ctx, req.Cliente)
+	if err != nil {
+		return h.reject(req, err)
+	}
+	body.OptOutKeywords = settings.Rules.OptOutKeywords
+	if err := addStandings(ctx, req, stores, body.Results); err != nil {
+		return h.reject(req, err)
+	}
+
+	if draft.Items > 0 {
+		end, err := stores.Reports.EndOf(ctx, req.Cliente, draft)
+		if err != nil {
+			return h.reject(req, err)
+		}
+		body.EndsAt = rest.TimeOrNull(end)
+	}
+	return call.JSON(http.StatusOK, body)
+}
+
+// readNumbers returns the numbers of a request, with the verdicts that don't depend on the account.
+func readNumbers(f *api.Fields) []numberBody {
+	country := f.Country()
+	national := f.Bool("national")
+	if national && country == "" {
+		f.Fail("national requires default_country")
+	}
+	var list []json.RawMessage
+	if json.Unmarshal(f.Raw["to"], &list) != nil || list == nil || len(list) > maxChecked {
+		f.Fail("to must be a list of at most %d phone numbers", maxChecked)
+		return nil
+	}
+
+	results := make([]numberBody, len(list))
+	for i, raw := range list {
+		results[i] = checkNumber(jsonbody.Literal(raw), country, national)
+	}
+	return results
+}
+
+func checkNumber(text, country string, national bool) numberBody {
+	number, corrected, err := numberplan.Check(text, country, national)
+	verdict := "invalid"
+	switch {
+	case err == nil:
+		person := min(number, cmp.Or(numberform.Other(number), number))
+		return numberBody{To: text, Verdict: "ok", Number: rest.OrNull("+" + number), Person: person, Corrected: corrected}
+	case errors.Is(err, numberplan.ErrRounded):
+		verdict = "rounded"
+	case errors.Is(err, numberplan.ErrIncomplete):
+		verdict = "incomplete"
+	case errors.Is(err, numberplan.ErrAmbiguous):
+		verdict = "ambiguous"
+	}
+	return numberBody{To: text, Verdict: verdict, Message: "The recipient " + err.Error()}
+}
+
+// readDraft reads the field forecast. It returns the zero value if there is none.
+func readDraft(f *api.Fields) (d batches.Draft) {
+	in := api.Fields{Raw: api.Field[map[string]json.RawMessage](f, "forecast", "an object")}
+	if in.Raw == nil {
+		return d
+	}
+
+	in.Only([]string{"items", "new_chats", "send_at"})
+	d.Items = api.Field[int](&in, "items", "an integer")
+	d.NewChats = api.Field[int](&in, "new_chats", "an integer")
+	d.SendAt, _ = timeField(&in, "send_at")
+	switch {
+	case in.Problem != "":
+		f.Fail("forecast: %s", in.Problem)
+	case d.Items < 1 || d.Items > maxDraftItems:
+		f.Fail("forecast: items must be from 1 to %d", maxDraftItems)
+	case d.NewChats < 0 || d.NewChats > d.Items:
+		f.Fail("forecast: new_chats must be from 0 to items")
+	case time.Until(d.SendAt) > account.MaxSchedule:
+		f.Fail("forecast: send_at must be at most 90 days ahead")
+	}
+	return d
+}
+
+// addStandings marks the numbers that have opted out, are repeated, or would start a chat.
+func addStandings(ctx context.Context, req *call.Request, stores Stores, results []numberBody) error {
+	var valid []*numberBody
+	var people []address.Chat
+	for i, r := range results {
+		if r.Number != nil {
+			valid = append(valid, &results[i])
+			people = append(people, address.Of(address.Phone(phonenumber.Normalize(*r.Number))).WithForms())
+		}
+	}
+	standings, err := stores.Reports.Standings(ctx, req.Cliente, people)
+	if err != nil {
+		return err
+	}
+
+	seen := make(map[string]bool)
+	for i, r := range valid {
+		switch {
+		case standings[i].OptedOut:
+			r.Verdict = "opted_out"
+		case seen[r.Person]:
+			r.Verdict = "repeated"
+		default:
+			r.NewChat = standings[i].NewChat
+		}
+		seen[r.Person] = true
+	}
+	return nil
+}
+
+// numberWarning explains why an item's recipient is probably not the person who was meant, or returns "".
+func numberWarning(to string) string {
+	number, err := phonenumber.Parse(to)
+	if err != nil {
+		return "" // a JID
+	}
+
+	meant, corrected, err := numberplan.Check(to, "", false)
+	switch {
+	case corrected:
+		return fmt.Sprintf("The message goes to +%s, which has a prefix for domestic calls; write +%s", number, meant)
+	case phonenumber.LooksNational(to):
+		return fmt.Sprintf("The message goes to +%s; if the number lacks its country code, add it, or pass default_country", number)
+	case err != nil:
+		return "The recipient " + err.Error()
+	}
+	return ""
+}
