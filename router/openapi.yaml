@@ -1246,6 +1246,7 @@ paths:
       summary: Check recipients
       description: |-
         Checks up to 500 phone numbers before you queue messages to them. It stores nothing, and doesn't ask WhatsApp.
+        A key that is limited to chats gets 403.
 
         Required scope: `read`.
       parameters:
@@ -8842,7 +8843,7 @@ components:
         number: {type: [string, "null"], description: "The full number with a plus, to pass as `to`. `null` if it can't be read."}
         person: {type: string, description: "Equal for all forms of one number, also across requests. Absent without `number`."}
         corrected: {type: boolean, description: Whether a prefix that can't be part of the number was removed.}
-        new_chat: {type: boolean, description: Whether a message would start a chat.}
+        new_chat: {type: boolean, description: Whether a message would start a chat. Only an `ok` number can.}
         message: {type: string, description: An explanation for people. Don't parse it.}
     OutboxError:
       type: object
@@ -8903,6 +8904,9 @@ components:
           type: [string, "null"]
           description: The name of the API key that added the item. `null` if there was none, and for a key that is limited to chats.
         warning: {$ref: "#/components/schemas/OutboxWarning", description: Present only in the response to `POST /outbox`.}
+        number_warning:
+          type: string
+          description: Present in the response to `POST /outbox` if the number is probably wrong. The item is stored anyway. Don't parse it.
     OutboxContent:
       type: object
       required: [type, text, caption, filename]

@@ -146,6 +146,7 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	must(400, "GET", "/messages?q=...", c, nil, nil)
 	must(200, "GET", "/chats/"+f.ana+"/messages", c, nil, nil)
 	must(200, "GET", "/contacts/"+f.ana, c, nil, nil)
+	must(200, "POST", "/outbox/check", c, object{"to": []string{f.ana, "12"}, "forecast": object{"items": 2}}, nil)
 	must(200, "POST", "/contacts/check", c, map[string]any{"numbers": []string{f.ana, "12"}}, nil)
 	must(200, "GET", "/contacts?q=ana&limit=5", c, nil, nil)
 	must(404, "GET", "/contacts/"+f.ana+"/picture", c, nil, nil)

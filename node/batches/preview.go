@@ -56,7 +56,7 @@ type Draft struct {
 // EndOf predicts when the last item of a batch would leave, behind the items that are already queued.
 func (r *Reader) EndOf(ctx context.Context, c ownership.Cliente, d Draft) (time.Time, error) {
 	due := latest(time.Now(), d.SendAt)
-	f, err := r.newForecast(ctx, c, &account.OutboxItem{SendAt: due, ExpiresAt: due.Add(24 * time.Hour)})
+	f, err := r.newForecast(ctx, c, &account.OutboxItem{SendAt: due, ExpiresAt: due.Add(account.DefaultOutboxTTL)})
 	if err != nil {
 		return time.Time{}, err
 	}

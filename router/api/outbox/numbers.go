@@ -28,9 +28,9 @@ const (
 )
 
 type checksBody struct {
-	Results        []numberBody     `json:"results"`
-	OptOutKeywords account.Keywords `json:"opt_out_keywords"`
-	EndsAt         *string          `json:"ends_at,omitempty"`
+	Results        []numberBody `json:"results"`
+	OptOutKeywords []string     `json:"opt_out_keywords"`
+	EndsAt         *string      `json:"ends_at,omitempty"`
 }
 
 type numberBody struct {
@@ -56,7 +56,7 @@ func (h *handler) checkNumbers(ctx context.Context, req *call.Request, stores St
 	if err != nil {
 		return h.reject(req, err)
 	}
-	body.OptOutKeywords = settings.Rules.OptOutKeywords
+	body.OptOutKeywords = settings.Rules.OptOutKeywords.List()
 	if err := addStandings(ctx, req, stores, body.Results); err != nil {
 		return h.reject(req, err)
 	}
