@@ -63,7 +63,7 @@ func TestAllTextsHaveSpanishTranslations(t *testing.T) {
 	placeholders := func(text string) []string { return slices.Sorted(slices.Values(placeholder.FindAllString(text, -1))) }
 	type entry struct{ dir, spanish string }
 	merged := make(map[string]entry)
-	for _, index := range append(glob(t, "*/index.js"), "lib/ui.js") {
+	for _, index := range append(glob(t, "*/index.js"), "lib/ui.js", "sheets/read.js") {
 		dir := path.Dir(index)
 		if !strings.Contains(source(t, "lib/i18n.js"), `"`+dir+`"`) {
 			t.Errorf("lib/i18n.js doesn't load the translations of %s", dir)
@@ -124,7 +124,8 @@ func TestCausesNameExistingCodes(t *testing.T) {
 func TestPageIsSmall(t *testing.T) {
 	sizes := make(map[string]int) // by directory, in English
 	for _, name := range glob(t, "*/*.js") {
-		if path.Base(name) != "es.js" {
+		onDemand := path.Dir(name) == "thirdparty" && !strings.Contains(string(Page), name) // only loaded to read a spreadsheet
+		if path.Base(name) != "es.js" && !onDemand {
 			sizes[path.Dir(name)] += len(source(t, name))
 		}
 	}

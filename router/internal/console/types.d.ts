@@ -49,4 +49,6 @@ interface Sheet {
   rows: string[][];
   /** The same cells, but with all digits of a whole number whose format hides or groups some. Phone numbers are read from here. */
   exact: string[][];
+  /** How many rows of an xlsx file were left empty because they are hidden or filtered out. */
+  hiddenRows?: number;
 }

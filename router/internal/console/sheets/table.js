@@ -1,0 +1,48 @@
+// The limits and the result that all file formats share.
+
+/** The limits on rows and columns apply to each sheet, up to its last cell that isn't empty. */
+export const limits = {bytes: 5_000_000, unpackedBytes: 50_000_000, rows: 10_000, columns: 100};
+
+/** @typedef {"bytes"|"unpacked"|"rows"|"columns"|"empty"|"password"|"format"|"encoding"|"quotes"|"formula"|"damaged"} Reason */
+
+/** Rejection says why a file can't be read. read.js turns it into a translated message. */
+export class Rejection extends Error {
+  /** @param {Reason} reason @param {{sheet?: string, row?: number, format?: string}} [details] */
+  constructor(reason, details = {}) {
+    super(reason);
+    this.details = details;
+  }
+}
+
+/** Table collects the cells of a sheet. */
+export class Table {
+  /** @type {string[][]} */
+  #shown = [];
+  /** @type {string[][]} */
+  #exact = [];
+  #width = 0;
+
+  /** @param {string} name */
+  constructor(name) {
+    this.name = name;
+  }
+
+  /** set stores a cell. Positions start at 1. @param {number} row @param {number} column @param {string} shown */
+  set(row, column, shown, exact = shown) {
+    if (!shown.trim()) return;
+    if (!(row >= 1 && column >= 1)) throw new Rejection("damaged");
+    if (row > limits.rows) throw new Rejection("rows", {sheet: this.name, row});
+    if (column > limits.columns) throw new Rejection("columns", {sheet: this.name, row});
+
+    (this.#shown[row - 1] ??= [])[column - 1] = shown.trim().normalize();
+    (this.#exact[row - 1] ??= [])[column - 1] = exact.trim().normalize();
+    this.#width = Math.max(this.#width, column);
+  }
+
+  /** toSheet returns the cells in rows of equal length. @returns {Sheet} */
+  toSheet() {
+    /** @param {string[][]} rows */
+    const fill = rows => Array.from(rows, row => Array.from({length: this.#width}, (_, i) => row?.[i] ?? ""));
+    return {name: this.name, rows: fill(this.#shown), exact: fill(this.#exact)};
+  }
+}
