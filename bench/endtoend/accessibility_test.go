@@ -104,6 +104,19 @@ var accessibleViews = []accessibleView{
 		b.chooseFromMenu(`*[@id="batches"]`, "Change expiry")
 		b.run(chromedp.WaitVisible("dialog"))
 	}},
+	{name: "new batch", fragment: "#/accounts/51/batches/new", visible: "#batch-file"},
+	{name: "new batch's form", fragment: "#/accounts/51/batches/new", visible: "#batch-file", act: func(b browser) {
+		b.fillBatch(flawedSheet)
+	}},
+	{name: "new batch's preview", fragment: "#/accounts/51/batches/new", visible: "#batch-file", act: func(b browser) {
+		b.fillBatch(flawedSheet)
+		b.previewBatch()
+	}},
+	{name: "new batch after an interruption", fragment: "#/accounts/51/batches/new", visible: "#batch-file", act: func(b browser) {
+		b.fillBatch(numberedSheet(4))
+		b.previewBatch()
+		b.interruptBatch()
+	}},
 	{name: "failed items", fragment: "#/accounts/51/outbox?state=failed,expired", visible: "#outbox table", prepare: prepareBatch},
 	{name: "unsent messages in a chat", fragment: "#/accounts/51/inbox/5491199999999", visible: "#messages .queued", prepare: prepareBatch,
 		act: func(b browser) { b.run(chromedp.Click("#send-later"), chromedp.WaitVisible("#send-at")) }},

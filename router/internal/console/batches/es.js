@@ -5,11 +5,14 @@ export default {
   "Cancel queued messages": "Cancelar mensajes en cola",
   "Causes of failures": "Causas de los fallos",
   "Change expiry": "Cambiar vencimiento",
+  "Complete it": "Completarlo",
   "Estimated finish: {time}": "Fin estimado: {time}",
   "Expiry changed.": "Se cambió el vencimiento.",
   "Finished|batch": "Terminado",
+  "Leave it as it is": "Dejarlo así",
   "Messages that you add to the outbox with the same tag form a batch. Its progress and results appear here.":
     "Los mensajes que agregas a la bandeja de salida con la misma etiqueta forman un lote. Aquí verás su avance y sus resultados.",
+  "New batch": "Nuevo lote",
   "Next expiry: {time}": "Próximo vencimiento: {time}",
   "No batches yet": "Aún no hay lotes",
   "Paused|batch": "En pausa",
@@ -22,6 +25,8 @@ export default {
   "Since {time}": "Desde: {time}",
   "The account's limits will probably let some of these messages expire.":
     "Es probable que algunos de estos mensajes venzan por los límites de la cuenta.",
+  "The batch {name} was interrupted before all its messages were queued.":
+    "El lote {name} se interrumpió antes de que todos sus mensajes estuvieran en cola.",
   "Total": "Total",
   "Waiting|batch": "En espera",
   "{done} of {total} finished": "{done} de {total} terminados",

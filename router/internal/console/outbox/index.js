@@ -64,6 +64,7 @@ function Items({me, cliente, query, version, schedule}) {
     {title: t("Recipient"), class: "outbox-recipient", cell: item => html`
       <a href=${href("accounts", cliente, "inbox", addressOf(item))}><strong>${formatPhone(item.phone ?? item.to)}</strong></a>
       ${item.name && html`<div class="outbox-name"><bdi>${item.name}</bdi></div>`}
+      ${item.callback_data && html`<small class="outbox-content" dir="auto">${item.callback_data}</small>`}
       ${item.content && html`<small class="outbox-content" dir="auto">${summaryOf(item.content)}</small>`}`},
     {title: t("Status"), class: "outbox-status", cell: item => html`
       <${Status} item=${item} />

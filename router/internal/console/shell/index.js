@@ -5,6 +5,7 @@ import {language, t} from "../lib/i18n.js";
 import {html, render, useState} from "../lib/preact.js";
 import {Toasts} from "../lib/toast.js";
 import {ErrorState} from "../lib/ui.js";
+import {forgetAllBatches} from "../newbatch/unfinished.js";
 import {Shell} from "./shell.js";
 import {SignIn} from "./signin.js";
 
@@ -45,6 +46,7 @@ function App() {
   /** leave signs out, and returns to the start page, because the next key may not allow this one. */
   function leave() {
     signOut("");
+    forgetAllBatches();
     location.hash = "#/";
   }
 

@@ -1,0 +1,125 @@
+// The form that chooses a batch's rows, text and times.
+import {rememberCountry} from "../lib/country.js";
+import {formatCount, formatInput} from "../lib/format.js";
+import {useLoad} from "../lib/hooks.js";
+import {t} from "../lib/i18n.js";
+import {html, useMemo, useState} from "../lib/preact.js";
+import {Button, Card, Checkbox, Field, Form, Loading, Notice} from "../lib/ui.js";
+import {readFile, readPasted} from "../sheets/read.js";
+import {Select, Source, Template} from "./fields.js";
+import {makePlan} from "./plan.js";
+import {browserLocale, countries, guessCountry, locales, zone} from "./regions.js";
+import {badField, cellOf, filled, guessHeader, guessPhone, maxHeaderRow, tableOf} from "./table.js";
+
+/** @typedef {ReturnType<typeof newDraft>} Draft The user's choices. Columns are names, and times are datetime-local values. */
+/** @typedef {import("./fields.js").Edit} Edit */
+
+/** The choices that belong to one sheet. While they are empty, they are guessed. */
+const guessed = {header: "", phone: ""};
+
+const newDraft = () => ({
+  ...guessed, sheet: "", locale: browserLocale, country: guessCountry(), filterColumn: "", filterValue: "", allowSeveral: false,
+  text: "", sendAt: "", expiresAt: "", tag: "",
+});
+
+/** withDefaults fills in the times and the name. A text that says "today" must not leave on the next day. @param {Draft} draft */
+function withDefaults(draft) {
+  const sendAt = draft.sendAt || formatInput(Date.now());
+  const day = sendAt.slice(0, 10);
+  return {...draft, sendAt, expiresAt: draft.expiresAt || `${day}T23:59`, tag: draft.tag.trim() || day};
+}
+
+/** validate throws if the form can't be sent. @param {Draft} draft @param {string[]} columns @param {Draft} [resumed] */
+function validate({text, sendAt, expiresAt}, columns, resumed) {
+  const field = badField(text, columns);
+  if (field) throw new Error(t("The text has {field}, which isn't a column. Use the buttons below the text.", {field}));
+  if (!text.trim()) throw new Error(t("Write the text."));
+
+  const start = new Date(sendAt).getTime();
+  const now = Date.now();
+  if (start < now - 120_000 && sendAt !== resumed?.sendAt) throw new Error(t("That time has passed. Clear it to send the text now."));
+  if (start > now + 90 * 86_400_000) throw new Error(t("A batch can start at most 90 days from now."));
+  if (new Date(expiresAt).getTime() <= Math.max(start, now)) throw new Error(t("The expiry must be in the future, and after the start."));
+}
+
+/** @param {{cliente: string, resumed?: Draft, onPlan: (plan: import("./plan.js").Plan) => void}} props */
+export function BatchForm({cliente, resumed, onPlan}) {
+  const [source, setSource] = useState(/** @type {File | string} */ (""));
+  const [draft, setDraft] = useState(() => resumed ?? newDraft());
+  const change = (/** @type {Partial<Draft>} */ changes) => setDraft(old => ({...old, ...changes}));
+
+  const {data: sheets = [], error, loading} = useLoad(async () => {
+    if (!source) return [];
+    return source instanceof File ? readFile(source, draft.locale) : readPasted(source);
+  }, [source, draft.locale]);
+  const sheet = sheets.find(({name}) => name === draft.sheet) ?? sheets.at(0);
+  const header = sheet ? Number(draft.header || guessHeader(sheet)) : 0;
+  const table = useMemo(() => sheet ? tableOf(sheet, header) : {columns: [], rows: []}, [sheet, header]);
+  const {columns, rows} = table;
+  const phone = draft.phone || guessPhone(table);
+
+  const values = filled([...new Set(rows.map(row => cellOf(row, columns, draft.filterColumn)))]);
+  const selected = rows.filter(row => !draft.filterColumn || cellOf(row, columns, draft.filterColumn) === draft.filterValue);
+
+  async function submit() {
+    const complete = withDefaults({...draft, phone});
+    validate(complete, columns, resumed);
+    rememberCountry(draft.country);
+    onPlan(await makePlan(cliente, {columns, rows: selected}, complete));
+  }
+
+  function clear() {
+    setSource("");
+    change(guessed);
+  }
+
+  if (!sheet) {
+    return html`<${Card} title=${t("1. Recipients")}>
+      ${resumed && html`<${Notice}>${t("Choose the same sheet again. Messages that are already in the batch won't be repeated.")}<//>`}
+      ${source && loading ? html`<${Loading} />` : html`<${Source} onChange=${setSource} />`}
+      ${error && html`<${Notice} tone="bad" role="alert">${error.message}<//>`}
+    <//>`;
+  }
+
+  /** @param {keyof Draft} name @param {Partial<Draft>} [reset] The choices that depend on this one. */
+  const choice = (name, reset) =>
+    ({name, value: draft[name], onChange: (/** @type {string} */ value) => change({...reset, [name]: value})});
+  /** @param {keyof Draft} name */
+  const input = name => ({name, value: draft[name], onInput: (/** @type {Edit} */ e) => change({[name]: e.currentTarget.value})});
+  const pairs = (/** @type {string[]} */ names) => names.map(name => [name, name]);
+
+  const headers = sheet.rows.slice(0, maxHeaderRow).map((cells, i) => [i + 1, `${i + 1}: ${filled(cells).join(", ").slice(0, 60)}`]);
+  const count = t("Rows: {selected} of {total}", {selected: formatCount(selected.length), total: formatCount(rows.length)});
+  return html`<${Form} id="batch-form" autocomplete="off" submit=${t("Preview messages")} onSubmit=${submit}>
+    <${Card} title=${t("1. Recipients")} description=${`${source instanceof File ? source.name : t("Pasted cells")} · ${count}`}
+      actions=${html`<${Button} id="batch-replace" small onClick=${clear}>${t("Replace|sheet")}<//>`}>
+      <div class="columns">
+        ${sheets.length > 1 && html`
+          <${Select} label=${t("Sheet")} ...${choice("sheet", guessed)} value=${sheet.name} options=${pairs(sheets.map(s => s.name))} />`}
+        <${Select} label=${t("Row with the column names")} ...${choice("header", guessed)} value=${header}
+          options=${[[0, t("None|row")], ...headers]} />
+        ${sheet.name && html`<${Select} label=${t("Format of dates and numbers")} ...${choice("locale")} options=${locales}
+          hint=${t("December 31 is {date}.", {date: new Date(new Date().getFullYear(), 11, 31).toLocaleDateString(draft.locale)})} />`}
+        <${Select} label=${t("Phone column")} ...${choice("phone")} value=${phone} options=${pairs(columns)} />
+        <${Select} label=${t("Country")} hint=${t("For numbers without a country code.")} ...${choice("country")} options=${countries} />
+        <${Select} label=${t("Send to")} ...${choice("filterColumn", {filterValue: ""})}
+          options=${[["", t("All rows")], ...columns.map(name => [name, t("Rows where {name} is…", {name})])]} />
+        ${draft.filterColumn && html`<${Select} label=${draft.filterColumn} ...${choice("filterValue")} options=${pairs(values)} />`}
+      </div>
+      <${Checkbox} name="allowSeveral" label=${t("Allow several different messages to one number")} checked=${draft.allowSeveral}
+        onChange=${(/** @type {Edit} */ e) => change({allowSeveral: e.currentTarget.checked})} />
+    <//>
+    <${Card} title=${t("2. Message")}>
+      <${Template} text=${draft.text} columns=${columns} example=${selected[0]} onChange=${choice("text").onChange} />
+    <//>
+    <${Card} title=${t("3. When")} description=${t("Time zone: {zone}", {zone})}><div class="columns">
+      <${Field} label=${t("Send at")} optional hint=${t("If empty, as soon as possible.")}>
+        <input type="datetime-local" max="9999-12-31T23:59" ...${input("sendAt")} />
+      <//>
+      <${Field} label=${t("Send until")} optional hint=${t("Unsent messages are then dropped. If empty, the end of that day.")}>
+        <input type="datetime-local" max="9999-12-31T23:59" ...${input("expiresAt")} />
+      <//>
+      <${Field} label=${t("Batch name")} optional><input maxlength="128" placeholder=${withDefaults(draft).tag} ...${input("tag")} /><//>
+    </div><//>
+  <//>`;
+}

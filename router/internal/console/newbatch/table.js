@@ -1,0 +1,74 @@
+// Finds the table in a sheet, and fills a text's {Column} fields from its rows.
+
+/** @typedef {{row: number, cells: string[], exact: string[]}} Row A row that isn't empty, with its number in the spreadsheet. */
+/** @typedef {{columns: string[], rows: Row[]}} Table */
+
+/** The column names must be in one of this many rows at the top. */
+export const maxHeaderRow = 20;
+
+const phoneName = /phone|\btel|fone|\bcel|m[oó][bv]il|whats/i;
+const mobileName = /\bcel|m[oó][bv]il|whats/i;
+const date = /^(\d{4}-\d\d-\d\d|\d\d[-.]\d\d[-.]\d{4})$/;
+const field = /\{([^{}]*)\}/g;
+
+/** A formula's error, such as #N/A, #¡VALOR! or Err:502, or the ### of a column that is too narrow. */
+const cellError = /^(#{3,}|#N\/[AD]|#[¡¿]?[\p{Lu}/0]+[!?]|Err:\d+)$/u;
+
+/** @param {string} cell */
+const isPhone = (cell = "") => /^'?[+(]*(\d[\s().-]*){8,15}$/.test(cell.trim()) && !date.test(cell.trim());
+
+/** filled returns the cells that aren't blank. @param {string[]} cells */
+export const filled = cells => cells.filter(cell => cell.trim());
+
+/** letterOf returns a column's letter, such as "C" or "AB". @param {number} index @returns {string} */
+const letterOf = index => (index < 26 ? "" : letterOf(Math.floor(index / 26) - 1)) + String.fromCharCode(65 + index % 26);
+
+/** guessHeader returns the number of the row with the column names, or 0. A title fills few cells. @param {Sheet} sheet */
+export function guessHeader(sheet) {
+  const top = sheet.exact.slice(0, maxHeaderRow).map(filled);
+  const width = Math.max(...top.map(cells => cells.length));
+  const index = top.findIndex(cells => cells.length > width / 2);
+  return top[index]?.some(isPhone) ? 0 : index + 1;
+}
+
+/** tableOf returns the rows below the header, and a unique name for each column. @param {Sheet} sheet @param {number} header */
+export function tableOf(sheet, header) {
+  const width = sheet.rows.reduce((most, cells) => Math.max(most, cells.length), 0);
+  const names = Array.from({length: width}, (_, i) => sheet.rows[header - 1]?.[i]?.replace(/[\s{}]+/g, " ").trim() || letterOf(i));
+  const columns = names.map((name, i) => names.indexOf(name) === names.lastIndexOf(name) ? name : `${name} (${letterOf(i)})`);
+
+  const rows = sheet.rows.map((cells, i) => ({row: i + 1, cells, exact: sheet.exact[i]}));
+  return {columns, rows: rows.slice(header).filter(({cells}) => filled(cells).length > 0)};
+}
+
+/** guessPhone returns the phone column's name, or "". Names count most, as ID numbers look like phone numbers. @param {Table} table */
+export function guessPhone({columns, rows}) {
+  const sample = rows.slice(0, 100);
+  const numeric = columns.filter((_, i) => sample.some(row => isPhone(row.exact[i])));
+  const named = numeric.find(name => mobileName.test(name)) ?? [...numeric, ...columns].find(name => phoneName.test(name));
+  return named ?? (numeric.length === 1 ? numeric[0] : "");
+}
+
+/** cellOf returns a row's cell in the named column. @param {Row} row @param {string[]} columns @param {string} name */
+export const cellOf = (row, columns, name) => row.cells[columns.indexOf(name)]?.trim() ?? "";
+
+/** badField returns the first field that names no column, or a stray brace. @param {string} text @param {string[]} columns */
+export function badField(text, columns) {
+  const unknown = [...text.matchAll(field)].find(([, name]) => !columns.includes(name));
+  return unknown?.[0] ?? text.replace(field, "…").match(/\S*[{}]\S*/)?.[0];
+}
+
+/**
+ * fill returns a row's text, and the columns that have no usable value. Braces inside a cell stay as they are.
+ * @param {string} template @param {Row} row @param {string[]} columns
+ */
+export function fill(template, row, columns) {
+  /** @type {Set<string>} */
+  const missing = new Set();
+  const text = template.trim().replace(field, (whole, name) => {
+    const cell = cellOf(row, columns, name);
+    if (!cell || cellError.test(cell)) missing.add(name);
+    return cell || whole;
+  });
+  return {text, missing: [...missing]};
+}
