@@ -190,6 +190,18 @@ func TestNewBatchLeavesOutFlawedRowsAndKeepsCellsAsText(t *testing.T) {
 	b.waitText("outbox", "Row 5")
 }
 
+func TestNewBatchWarnsAboutOneTextForSeveralDays(t *testing.T) {
+	_, b := openNewBatch(t)
+	b.fillBatch("Name\tPhone\tDay\tTime\nAna\t51988880103\t5/1/27\t10:00\nBen\t51988880104\t12/1/27\t10:00")
+	b.previewBatch()
+	b.waitText("batch-summary", "Day has several dates")
+
+	b.run(chromedp.Click("#batch-back"))
+	b.setBatchField("batch-text", "{Name} on {Day}")
+	b.previewBatch()
+	b.waitNoText("batch-summary", "several dates")
+}
+
 func TestNewBatchIsCompletedOnceAfterAnInterruption(t *testing.T) {
 	f, b := openNewBatch(t)
 	sheet := numberedSheet(7)

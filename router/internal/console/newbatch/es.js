@@ -35,7 +35,7 @@ export default {
   "New chats|batch": "Chats nuevos",
   "No number|row": "Sin número",
   "None: replying STOP does nothing. Add opt-out keywords in the account's settings.":
-    "Ninguna: responder STOP o BAJA no hace nada. Agrega palabras de baja en la configuración de la cuenta.",
+    "Ninguna: responder STOP o BAJA no hace nada. Agrega palabras de baja en los ajustes de la cuenta.",
   "None|row": "Ninguna",
   "Numbers outside this account's country: {count}. Check that you chose the right country.":
     "Números de otro país que el de esta cuenta: {count}. Comprueba que elegiste el país correcto.",
@@ -74,6 +74,8 @@ export default {
     "Es probable que algunos de estos mensajes venzan por los límites de la cuenta.",
   "The area code or some digits are missing.": "Falta el código de área o algún dígito.",
   "The batch was interrupted.": "El lote se interrumpió.",
+  "The column {name} has several dates, but the text names none. Check that it is right for every row.":
+    "La columna {name} tiene varias fechas, pero el texto no menciona ninguna. Comprueba que sirve para todas las filas.",
   "The expiry must be in the future, and after the start.": "El vencimiento debe ser futuro y posterior al inicio.",
   "The list below says why.": "La lista de abajo indica el motivo.",
   "The spreadsheet dropped digits. Choose the xlsx file, or format the column as text.":

@@ -1,5 +1,4 @@
 // The form that chooses a batch's rows, text and times.
-import {rememberCountry} from "../lib/country.js";
 import {formatCount, formatInput} from "../lib/format.js";
 import {useLoad} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
@@ -64,7 +63,6 @@ export function BatchForm({cliente, resumed, onPlan}) {
   async function submit() {
     const complete = withDefaults({...draft, phone});
     validate(complete, columns, resumed);
-    rememberCountry(draft.country);
     onPlan(await makePlan(cliente, {columns, rows: selected}, complete));
   }
 

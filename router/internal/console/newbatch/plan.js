@@ -1,7 +1,7 @@
 // Decides what each row gets, without queuing anything.
 import {request} from "../lib/api.js";
 import {isSameDay} from "../lib/format.js";
-import {fill} from "./table.js";
+import {fill, unmentionedDates} from "./table.js";
 
 /** @typedef {import("./form.js").Draft} Draft */
 
@@ -38,7 +38,9 @@ export async function makePlan(cliente, {columns, rows}, draft) {
   const newChats = new Set(ready.filter(message => message.check.new_chat).map(message => message.check.person)).size;
   const forecast = ready.length ? {items: ready.length, new_chats: newChats, send_at: new Date(draft.sendAt).toISOString()} : undefined;
   const outlook = await check({to: [], forecast});
-  return {draft, messages, ready, newChats, endsAt: outlook.ends_at, keywords: outlook.opt_out_keywords};
+
+  const mixedDates = unmentionedDates(draft.text, {columns, rows});
+  return {draft, messages, ready, newChats, mixedDates, endsAt: outlook.ends_at, keywords: outlook.opt_out_keywords};
 }
 
 /** earlierStates returns the states of the batch's items for the same day, by number. @param {string} cliente @param {Draft} draft */

@@ -1,5 +1,6 @@
 // Shows what a batch will send, and queues it.
 import {messageOf} from "../lib/api.js";
+import {rememberCountry} from "../lib/country.js";
 import {formatCount, formatDateTime} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useLayoutEffect, useRef, useState} from "../lib/preact.js";
@@ -24,6 +25,7 @@ export function Preview({cliente, ownNumber, plan, onBack}) {
   async function start() {
     setState("queuing");
     try {
+      rememberCountry(plan.draft.country);
       await queue(cliente, plan, controller.signal, () => setDone(n => n + 1));
       setState("done");
     } catch (e) {
@@ -72,7 +74,7 @@ export function Preview({cliente, ownNumber, plan, onBack}) {
 }
 
 /** @param {{plan: Plan, ownNumber: string}} props */
-function Outlook({plan: {draft, ready, newChats, endsAt, keywords}, ownNumber}) {
+function Outlook({plan: {draft, ready, newChats, mixedDates, endsAt, keywords}, ownNumber}) {
   // A wrong country can give valid numbers of strangers. Two digits tell most countries apart, and the codes 1 and 7 have only one.
   const ownPrefix = `+${ownNumber.match(/[17]|\d\d/)?.[0] ?? ""}`;
   const foreign = ready.filter(({check}) => !check.number?.startsWith(ownPrefix)).length;
@@ -90,6 +92,9 @@ function Outlook({plan: {draft, ready, newChats, endsAt, keywords}, ownNumber}) 
     ]} />
     ${endsAt && new Date(endsAt) > new Date(draft.expiresAt) && html`
       <${Notice} tone="warn">${t("The account's limits will probably let some of these messages expire.")}<//>`}
+    ${mixedDates && html`<${Notice} tone="warn">
+      ${t("The column {name} has several dates, but the text names none. Check that it is right for every row.", {name: mixedDates})}
+    <//>`}
     ${foreign > 0 && html`<${Notice} tone="warn">
       ${t("Numbers outside this account's country: {count}. Check that you chose the right country.", {count: formatCount(foreign)})}
     <//>`}`;

@@ -8,7 +8,7 @@ export const maxHeaderRow = 20;
 
 const phoneName = /phone|\btel|fone|\bcel|m[oó][bv]il|whats/i;
 const mobileName = /\bcel|m[oó][bv]il|whats/i;
-const date = /^(\d{4}-\d\d-\d\d|\d\d[-.]\d\d[-.]\d{4})$/;
+const date = /^(\d{4}-\d\d-\d\d|\d\d?[-.]\d\d?[-.]\d{4}|\d\d?\/\d\d?(\/\d{2,4})?)(?= |$)/;
 const field = /\{([^{}]*)\}/g;
 
 /** A formula's error, such as #N/A, #¡VALOR! or Err:502, or the ### of a column that is too narrow. */
@@ -51,6 +51,16 @@ export function guessPhone({columns, rows}) {
 
 /** cellOf returns a row's cell in the named column. @param {Row} row @param {string[]} columns @param {string} name */
 export const cellOf = (row, columns, name) => row.cells[columns.indexOf(name)]?.trim() ?? "";
+
+/**
+ * unmentionedDates returns a column with several dates, unless the text names a date. Such a text may say "today" to next week's rows.
+ * @param {string} text @param {Table} table
+ */
+export function unmentionedDates(text, {columns, rows}) {
+  const counts = columns.map((_, i) => new Set(rows.flatMap(row => row.cells[i]?.match(date)?.[0] ?? [])).size);
+  if (columns.some((name, i) => counts[i] > 0 && text.includes(`{${name}}`))) return undefined;
+  return columns.find((_, i) => counts[i] > 1);
+}
 
 /** badField returns the first field that names no column, or a stray brace. @param {string} text @param {string[]} columns */
 export function badField(text, columns) {
