@@ -51,7 +51,7 @@ function findSeparator(text) {
 
 // Any bytes are valid Windows-1252, so another encoding only shows in unlikely text.
 const signsOfOtherEncoding = [
-  /[\x80-\x9f]|[a-z][‚ƒ„†‡ˆ‰‹›ŽŸ¡¢£¤¥Æ][a-z]/, // accents from a Mac or DOS: PŽrez, P‚rez
+  /[\x80-\x9f]|[A-Za-z][‚ƒ„†‡ˆ‰‹›ŽŸ¡¢£¤¥Æ][a-z]/, // accents from a Mac or DOS: PŽrez, P‚rez
   /[ÂÃ][\xa0-\xbf]/, // partly UTF-8: PÃ©rez
   /[\xc0-\xff]{4}/, // another alphabet
 ];
