@@ -8812,9 +8812,9 @@ components:
       required: [to]
       properties:
         to: {type: array, maxItems: 500, items: {type: string}, description: "The numbers, as people wrote them."}
-        default_country: {$ref: "#/components/schemas/DefaultCountry"}
+        default_country: {anyOf: [{$ref: "#/components/schemas/DefaultCountry"}, {type: "null"}]}
         national: {type: [boolean, "null"], description: Reads a number without a plus as one of `default_country` wherever it can be.}
-        forecast: {$ref: "#/components/schemas/ForecastRequest"}
+        forecast: {anyOf: [{$ref: "#/components/schemas/ForecastRequest"}, {type: "null"}]}
     ForecastRequest:
       type: object
       description: Asks when a batch would end. The batch can be larger than `to`, which may then be empty.
