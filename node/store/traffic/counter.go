@@ -69,7 +69,7 @@ func (c *Counter) Run(ctx context.Context) {
 		start := time.Now()
 		hasMore, err := c.CountBatch(ctx)
 		if err != nil && ctx.Err() == nil {
-			c.db.Log.Warn("counting usage failed", "err", err)
+			c.db.Logger.Warn("counting usage failed", "err", err)
 		}
 
 		pause = interval
