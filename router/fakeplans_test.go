@@ -22,7 +22,7 @@ func (fakePlans) FirstExpiry(context.Context, ownership.Cliente) (time.Time, err
 }
 
 func (fakePlans) ChangePlan(
-	_ context.Context, _ ownership.Cliente, _ account.AuditEntry, change func(*account.Plan),
+	_ context.Context, _ ownership.Cliente, change func(*account.Plan),
 ) (account.Plan, error) {
 	var plan account.Plan
 	change(&plan)

@@ -12,10 +12,10 @@ import (
 )
 
 func (b *fakeStore) Key(ctx context.Context, name string) (account.Key, error) {
-	return b.ChangeKey(ctx, name, account.AuditEntry{}, func(*account.Key) error { return nil })
+	return b.ChangeKey(ctx, name, func(*account.Key) error { return nil })
 }
 
-func (b *fakeStore) ChangeKey(_ context.Context, name string, _ account.AuditEntry, change func(*account.Key) error) (account.Key, error) {
+func (b *fakeStore) ChangeKey(_ context.Context, name string, change func(*account.Key) error) (account.Key, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	i := slices.IndexFunc(b.keys, func(k account.Key) bool { return k.Name == name })

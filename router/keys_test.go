@@ -35,8 +35,8 @@ func (b *fakeStore) Settings(_ context.Context, c ownership.Cliente) (account.Se
 	return b.settings[c], nil
 }
 
-func (b *fakeStore) ChangeSettingsAs(
-	_ context.Context, c ownership.Cliente, _ account.AuditEntry, change func(*account.Settings) error,
+func (b *fakeStore) ChangeSettings(
+	_ context.Context, c ownership.Cliente, change func(*account.Settings) error,
 ) (account.Settings, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -303,6 +303,9 @@ func (r *Router) dispatch(req *call.Request) call.Response {
 	if chatscope.Applies(req) {
 		ctx = chats.WithNameFilter(ctx, req.AllowsChat)
 	}
+	if req.Action.Flags&call.Audited != 0 {
+		ctx = account.WithCaller(ctx, req.AuditCaller())
+	}
 	return req.Action.Local(ctx, req)
 }
 

@@ -1,6 +1,9 @@
 package account
 
-import "time"
+import (
+	"context"
+	"time"
+)
 
 // AuditCommand is the Method of an entry that records a change to the whole database. Its Path names the change.
 const AuditCommand = "COMMAND"
@@ -28,4 +31,17 @@ type AuditEntry struct {
 type AuditDetails struct {
 	Changed []string `json:"changed,omitempty"` // names of settings or of a batch's fields; values may be secrets or texts
 	Paused  *bool    `json:"paused,omitempty"`  // whether a batch was paused or resumed
+}
+
+type callerKey struct{}
+
+// WithCaller returns a context that identifies its request, for the audit entries that the store writes itself.
+func WithCaller(ctx context.Context, caller AuditEntry) context.Context {
+	return context.WithValue(ctx, callerKey{}, caller)
+}
+
+// CallerOf returns the entry that was given to WithCaller, or an empty one.
+func CallerOf(ctx context.Context) AuditEntry {
+	caller, _ := ctx.Value(callerKey{}).(AuditEntry)
+	return caller
 }

@@ -46,6 +46,7 @@ type Webhook struct {
 	Burst           Burst    `json:"burst,omitzero"`
 	UnlessBotPaused bool     `json:"unless_bot_paused,omitempty"` // skip what people write in chats where the bot is paused
 	History         *bool    `json:"history,omitempty"`           // deliver all imported messages, or none; nil: all but a full import
+	Groups          string   `json:"groups,omitempty"`            // "addressed" skips the group messages that neither mention nor quote the account
 	Chatwoot        Chatwoot `json:"chatwoot,omitzero"`           // for FormatChatwoot
 
 	// The fields below describe the deliveries, and aren't part of the configuration.

@@ -22,7 +22,7 @@ func TestKeyChangesAreAtomicAndNotInherited(t *testing.T) {
 		keys := admin.NewKeys(s.DB, admin.NewVersions(s.DB, members, s.Nodes, s.Audit), s.Webhooks)
 		expires := time.Now().Add(time.Hour)
 		change := func(want error) {
-			_, err := keys.ChangeKey(ctx, "shop", account.AuditEntry{}, func(k *account.Key) error {
+			_, err := keys.ChangeKey(ctx, "shop", func(k *account.Key) error {
 				k.Default++
 				k.FormerSecrets = append(k.FormerSecrets, account.FormerSecret{Ends: expires})
 				return nil

@@ -171,6 +171,7 @@ func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.
 	s.Counters, s.Nodes, s.Problems = overview.NewCounters(db), overview.NewNodes(db), overview.NewProblems(db)
 	s.Versions = admin.NewVersions(db, members, s.Nodes, s.Audit)
 	s.Settings.RequireVersion = s.Versions.RequireForSettings
+	s.Webhooks.RequireVersion = s.Versions.RequireForWebhook
 	s.Plans = admin.NewPlans(db, s.Versions)
 	s.Keys = admin.NewKeys(db, s.Versions, s.Webhooks)
 	s.Exporter = dump.NewExporter(db, keyring, s.Contacts)

@@ -31,7 +31,7 @@ func listing(members ...migrations.Member) migrations.ListMembers {
 func useFeature(ctx context.Context, s *store.Store, members migrations.ListMembers, outcome error) error {
 	versions := admin.NewVersions(s.DB, members, s.Nodes, s.Audit)
 	return s.DB.WrapError(s.DB.DoTxn(ctx, nil, func(ctx context.Context) error {
-		if err := versions.Require(ctx, newFeature, account.AuditEntry{Key: "tenant", Cliente: 5}); err != nil {
+		if err := versions.Require(account.WithCaller(ctx, account.AuditEntry{Key: "tenant", Cliente: 5}), newFeature); err != nil {
 			return err
 		}
 		return outcome

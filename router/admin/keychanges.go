@@ -71,7 +71,7 @@ func (h *Handler) ChangeKey(ctx context.Context, req *call.Request, store KeySto
 	}
 
 	var before, after *keys.Grant
-	k, err := store.ChangeKey(ctx, req.Arg("name"), req.AuditCaller(), func(k *account.Key) (err error) {
+	k, err := store.ChangeKey(ctx, req.Arg("name"), func(k *account.Key) (err error) {
 		if before, err = keys.FromStore(k); err != nil {
 			return err
 		}
@@ -122,7 +122,7 @@ func (h *Handler) RotateKey(ctx context.Context, req *call.Request, store KeySto
 	}
 
 	var secret string
-	k, err := store.ChangeKey(ctx, req.Arg("name"), req.AuditCaller(), func(k *account.Key) (err error) {
+	k, err := store.ChangeKey(ctx, req.Arg("name"), func(k *account.Key) (err error) {
 		now := time.Now().Truncate(time.Millisecond) // the precision of the response
 		secret, err = keys.Rotate(k, now, time.Duration(params.Overlap)*time.Second)
 		return err

@@ -41,7 +41,7 @@ type KeyStore interface {
 
 	// These return account.ErrNoKey if no key has that name.
 	Key(ctx context.Context, name string) (account.Key, error)
-	ChangeKey(ctx context.Context, name string, caller account.AuditEntry, change func(*account.Key) error) (account.Key, error)
+	ChangeKey(ctx context.Context, name string, change func(*account.Key) error) (account.Key, error)
 	DeleteKey(ctx context.Context, name string) (account.Key, error)
 }
 

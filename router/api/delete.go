@@ -106,7 +106,7 @@ func (h *Handler) deletePlan(ctx context.Context, req *call.Request, resp call.R
 		return resp
 	}
 	if err == nil && mayDelete {
-		_, err = store.ChangePlan(ctx, req.Cliente, req.AuditCaller(), func(plan *account.Plan) { *plan = account.Plan{} })
+		_, err = store.ChangePlan(ctx, req.Cliente, func(plan *account.Plan) { *plan = account.Plan{} })
 	}
 
 	switch {

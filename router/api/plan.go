@@ -44,7 +44,7 @@ type PlanStore interface {
 	suspension.Store
 	// FirstExpiry returns when the first of an account's queued items expires, or the zero time if there is none.
 	FirstExpiry(ctx context.Context, c ownership.Cliente) (time.Time, error)
-	ChangePlan(ctx context.Context, c ownership.Cliente, caller account.AuditEntry, change func(*account.Plan)) (account.Plan, error)
+	ChangePlan(ctx context.Context, c ownership.Cliente, change func(*account.Plan)) (account.Plan, error)
 }
 
 // planBody is the JSON form of a plan.
@@ -126,7 +126,7 @@ func (h *Handler) changePlan(ctx context.Context, req *call.Request) call.Respon
 		return req.Reject(codes.InvalidRequest, err.Error())
 	}
 
-	plan, err := store.ChangePlan(ctx, req.Cliente, req.AuditCaller(), func(plan *account.Plan) {
+	plan, err := store.ChangePlan(ctx, req.Cliente, func(plan *account.Plan) {
 		_ = h.applyPlanPatch(plan, patch) // the patch is valid
 	})
 	if err != nil {

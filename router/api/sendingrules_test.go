@@ -106,8 +106,8 @@ type memorySettings struct {
 	set account.Settings
 }
 
-func (m *memorySettings) ChangeSettingsAs(
-	_ context.Context, _ ownership.Cliente, _ account.AuditEntry, change func(*account.Settings) error,
+func (m *memorySettings) ChangeSettings(
+	_ context.Context, _ ownership.Cliente, change func(*account.Settings) error,
 ) (account.Settings, error) {
 	set := m.set
 	if err := change(&set); err != nil {

@@ -125,9 +125,9 @@ func affectsOutbox(patch []byte) bool {
 // SettingsStore holds the settings of accounts.
 type SettingsStore interface {
 	Settings(ctx context.Context, c ownership.Cliente) (account.Settings, error)
-	// ChangeSettingsAs applies change to the settings and returns the result. If change fails, nothing is stored.
-	ChangeSettingsAs(
-		ctx context.Context, c ownership.Cliente, caller account.AuditEntry, change func(*account.Settings) error,
+	// ChangeSettings applies change to the settings and returns the result. If change fails, nothing is stored.
+	ChangeSettings(
+		ctx context.Context, c ownership.Cliente, change func(*account.Settings) error,
 	) (account.Settings, error)
 }
 
@@ -196,7 +196,7 @@ func (h *Handler) UpdateSettings(
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
 	}
-	set, err := store.ChangeSettingsAs(ctx, req.Cliente, req.AuditCaller(), change)
+	set, err := store.ChangeSettings(ctx, req.Cliente, change)
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
 	}

@@ -84,7 +84,7 @@ func (s *Keys) PutKey(ctx context.Context, k account.Key) error {
 
 // ChangeKey lets change modify the Grants, Default and FormerSecrets of an unexpired key, and returns the result. It fails with
 // account.ErrNoKey, or with the error of change or Versions.Require. change may run more than once.
-func (s *Keys) ChangeKey(ctx context.Context, name string, caller account.AuditEntry, change func(*account.Key) error,
+func (s *Keys) ChangeKey(ctx context.Context, name string, change func(*account.Key) error,
 ) (k account.Key, err error) {
 	var changeErr error
 	err = s.db.DoTxn(ctx, nil, func(ctx context.Context) error {
@@ -100,7 +100,7 @@ func (s *Keys) ChangeKey(ctx context.Context, name string, caller account.AuditE
 		if changeErr = change(&k); changeErr != nil {
 			return changeErr
 		}
-		if err := s.versions.Require(ctx, keyChanges, caller); err != nil {
+		if err := s.versions.Require(ctx, keyChanges); err != nil {
 			return err
 		}
 

@@ -41,7 +41,7 @@ func (s *Plans) Plan(ctx context.Context, c ownership.Cliente) (account.Plan, er
 // ChangePlan applies change to an account's plan while it is locked, and returns the result. change may be called more than once. The
 // errors are those of Versions.Require.
 func (s *Plans) ChangePlan(
-	ctx context.Context, c ownership.Cliente, caller account.AuditEntry, change func(*account.Plan),
+	ctx context.Context, c ownership.Cliente, change func(*account.Plan),
 ) (plan account.Plan, err error) {
 	var rejected error
 	err = s.db.DoTxn(ctx, nil, func(ctx context.Context) error {
@@ -60,7 +60,7 @@ func (s *Plans) ChangePlan(
 			_, err := s.db.Exec(ctx, "DELETE FROM plans WHERE cliente = $1", int64(c))
 			return err
 		}
-		if rejected = s.versions.Require(ctx, planFeature, caller); rejected != nil {
+		if rejected = s.versions.Require(ctx, planFeature); rejected != nil {
 			return rejected
 		}
 

@@ -34,11 +34,11 @@ func NewVersions(db *database.Client, members migrations.ListMembers, nodes *ove
 }
 
 // Require returns nil if a feature may be used, and otherwise account.ErrUpgradeIncomplete, account.ErrRollbackKept or the database's
-// error. The first use of a version locks all earlier releases out of the database, and is audited. caller has the fields of that entry
-// that identify the request.
+// error. The first use of a version locks all earlier releases out of the database, and is audited. That entry names
+// account.CallerOf(ctx).
 //
 // Call Require in the transaction that stores the feature's data, so that a request that fails doesn't end the rollback.
-func (v *Versions) Require(ctx context.Context, feature Feature, caller account.AuditEntry) error {
+func (v *Versions) Require(ctx context.Context, feature Feature) error {
 	var minimum int
 	err := v.db.QueryRow(ctx, "SELECT min_version FROM birth WHERE id = 1").Scan(&minimum)
 	if err != nil || minimum >= feature.Version {
@@ -49,7 +49,7 @@ func (v *Versions) Require(ctx context.Context, feature Feature, caller account.
 		return err
 	}
 
-	entry := caller
+	entry := account.CallerOf(ctx)
 	entry.At = time.Now().UTC()
 	entry.Method = account.AuditCommand
 	entry.Path = "end-rollback"

@@ -211,7 +211,7 @@ var exemptWrites = map[string]int{
 	"links.Store.Put":                 2,
 	"links.Store.Revoke":              1,
 	"settings.Lock":                   1,
-	"settings.Store.ChangeSettingsAs": 1,
+	"settings.Store.ChangeSettings":   1,
 	"webhooks.Store.ChangeWebhook":    2,
 	"webhooks.Store.DeleteWebhook":    2,
 	"webhooks.Store.PutWebhook":       1,

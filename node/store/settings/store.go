@@ -13,7 +13,7 @@ import (
 // Store reads and changes the settings of any account.
 type Store struct {
 	// RequireVersion applies the version rule to settings, in the transaction that stores them. It must be set before the first change.
-	RequireVersion func(ctx context.Context, set account.Settings, caller account.AuditEntry) error
+	RequireVersion func(ctx context.Context, set account.Settings) error
 
 	db      *database.Client
 	keyring *seal.Keyring
@@ -61,13 +61,8 @@ func Lock(ctx context.Context, db *database.Client, c ownership.Cliente) error {
 
 // ChangeSettings applies change to an account's settings while they are locked, and returns the result. If change fails,
 // nothing is stored and its error is returned. change may be called more than once, and can't alter HasOptOuts, HasBotPauses or Plan.
-func (s *Store) ChangeSettings(ctx context.Context, c ownership.Cliente, change func(*account.Settings) error) (account.Settings, error) {
-	return s.ChangeSettingsAs(ctx, c, account.AuditEntry{}, change)
-}
-
-// ChangeSettingsAs is ChangeSettings for a request. The audit log names caller if the change prevents a rollback.
-func (s *Store) ChangeSettingsAs(
-	ctx context.Context, c ownership.Cliente, caller account.AuditEntry, change func(*account.Settings) error,
+func (s *Store) ChangeSettings(
+	ctx context.Context, c ownership.Cliente, change func(*account.Settings) error,
 ) (set account.Settings, err error) {
 	var changeErr error
 	err = s.db.DoTxn(ctx, nil, func(ctx context.Context) error {
@@ -95,7 +90,7 @@ func (s *Store) ChangeSettingsAs(
 		if changeErr = change(&set); changeErr != nil {
 			return changeErr
 		}
-		if changeErr = s.RequireVersion(ctx, set, caller); changeErr != nil {
+		if changeErr = s.RequireVersion(ctx, set); changeErr != nil {
 			return changeErr
 		}
 		set.HasOptOuts = columns.HasOptOuts

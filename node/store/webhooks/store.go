@@ -32,13 +32,16 @@ var (
 
 // Store reads and changes the configuration of webhooks.
 type Store struct {
+	// RequireVersion applies the version rule to a webhook, in the transaction that stores it. By default, all are allowed.
+	RequireVersion func(ctx context.Context, w *account.Webhook) error
+
 	db      *database.Client
 	keyring *seal.Keyring
 }
 
 // NewStore returns the webhooks in db.
 func NewStore(db *database.Client, keyring *seal.Keyring) *Store {
-	return &Store{db: db, keyring: keyring}
+	return &Store{db: db, keyring: keyring, RequireVersion: func(context.Context, *account.Webhook) error { return nil }}
 }
 
 const webhookColumns = `SELECT id, cliente, config, failing_since, last_answer,
@@ -94,6 +97,9 @@ func (s *Store) PutWebhook(ctx context.Context, w account.Webhook, from account.
 			return err
 		}
 		if err := s.checkRoom(ctx, w.Cliente); err != nil {
+			return err
+		}
+		if err := s.RequireVersion(ctx, &w); err != nil {
 			return err
 		}
 		write, err := s.keyring.Sealer(ownership.Cliente(w.Cliente)).Begin(ctx)
@@ -194,6 +200,9 @@ func (s *Store) ChangeWebhook(ctx context.Context, id string, change func(*accou
 		}
 		if changeErr = change(&w); changeErr != nil {
 			return changeErr
+		}
+		if err := s.RequireVersion(ctx, &w); err != nil {
+			return err
 		}
 
 		config, err := rewriteWebhook(ctx, write, previous, w)

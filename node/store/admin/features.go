@@ -1,0 +1,29 @@
+package admin
+
+import (
+	"context"
+
+	"session-manager/node/account"
+)
+
+// Release 1.0 would deliver the messages of groups, and delete the setting at the next change.
+var ignoreGroups = Feature{Name: "the setting ignore_groups", Version: 2}
+
+// RequireForSettings calls Require if the previous release would misread an account's settings.
+func (v *Versions) RequireForSettings(ctx context.Context, set account.Settings) error {
+	if !set.IgnoreGroups {
+		return nil
+	}
+	return v.Require(ctx, ignoreGroups)
+}
+
+// Release 1.0 would pass all messages of groups to a bot.
+var addressedGroups = Feature{Name: "the webhook option groups", Version: 2}
+
+// RequireForWebhook calls Require if the previous release would misread a webhook.
+func (v *Versions) RequireForWebhook(ctx context.Context, w *account.Webhook) error {
+	if w.Groups != "" {
+		return v.Require(ctx, addressedGroups)
+	}
+	return nil
+}
