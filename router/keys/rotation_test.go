@@ -50,7 +50,7 @@ func TestFormerSecretsEndOnTime(t *testing.T) {
 		wantValid(true, true, true)
 
 		presented := f.Check([]byte(first))
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		wantValid(false, true, true)
 		if f.Current(presented) != nil {
 			t.Error("a request in progress has outlived its secret")

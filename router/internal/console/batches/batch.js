@@ -56,6 +56,7 @@ export function Batch({batch, cliente, maySend, reload}) {
     </li>`)}</ul>
     ${counts.sent > 0 && html`<div class="batch-states">
       <span class="muted">${t("People to follow up:")}</span>
+      ${counts.failed + counts.expired > 0 && html`<a href=${linkTo({state: "failed,expired"})}>${t("Failed or expired")}</a>`}
       ${Object.entries(followUps).map(([result, label]) => html`<a key=${result} href=${linkTo({result})}>${label}</a>`)}
     </div>`}
     <${Errors} errors=${batch.errors} linkTo=${linkTo} />

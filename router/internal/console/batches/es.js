@@ -30,4 +30,5 @@ export default {
   "Total": "Total",
   "Waiting|batch": "En espera",
   "{done} of {total} finished": "{done} de {total} terminados",
+  "Failed or expired": "Fallidos o vencidos",
 };

@@ -96,4 +96,9 @@ export default {
   "You can close this page.": "Puedes cerrar esta página.",
   "xlsx or CSV, up to {size} and {rows} rows.": "xlsx o CSV, hasta {size} y {rows} filas.",
   "{done} of {total} finished": "{done} de {total} terminados",
+  "Empty|cell": "Vacía",
+  "Hidden rows, which get no message: {count}.": "Filas ocultas, que no reciben mensaje: {count}.",
+  "Rows not selected": "Filas no elegidas",
+  "The cell must have just one number, with its area code. Check the country too.":
+    "La celda debe tener un solo número, con su código de área. Revisa también el país.",
 };

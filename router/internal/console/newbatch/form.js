@@ -21,6 +21,24 @@ const newDraft = () => ({
   text: "", sendAt: "", expiresAt: "", tag: "",
 });
 
+/** Until the page is reloaded, a corrected sheet gets the account's last text and filter. @type {Map<string, Partial<Draft>>} */
+const lastChoices = new Map();
+
+/**
+ * otherValues lists the values that the filter leaves out. The rarest come first, because they may be other spellings of the chosen one.
+ * @param {import("./table.js").Table} table @param {Draft} draft
+ */
+function otherValues({columns, rows}, {filterColumn, filterValue}) {
+  const counts = new Map();
+  for (const row of filterColumn ? rows : []) {
+    const value = cellOf(row, columns, filterColumn);
+    if (value !== filterValue) counts.set(value, (counts.get(value) ?? 0) + 1);
+  }
+
+  const listed = [...counts].sort((a, b) => a[1] - b[1]).map(([value, n]) => `${value || t("Empty|cell")} (${formatCount(n)})`);
+  return listed.slice(0, 20).join(", ") + (listed.length > 20 ? ", …" : "");
+}
+
 /** withDefaults fills in the times and the name. A text that says "today" must not leave on the next day. @param {Draft} draft */
 function withDefaults(draft) {
   const sendAt = draft.sendAt || formatInput(Date.now());
@@ -44,7 +62,7 @@ function validate({text, sendAt, expiresAt}, columns, resumed) {
 /** @param {{cliente: string, resumed?: Draft, onPlan: (plan: import("./plan.js").Plan) => void}} props */
 export function BatchForm({cliente, resumed, onPlan}) {
   const [source, setSource] = useState(/** @type {File | string} */ (""));
-  const [draft, setDraft] = useState(() => resumed ?? newDraft());
+  const [draft, setDraft] = useState(() => resumed ?? {...newDraft(), ...lastChoices.get(cliente)});
   const change = (/** @type {Partial<Draft>} */ changes) => setDraft(old => ({...old, ...changes}));
 
   const {data: sheets = [], error, loading} = useLoad(async () => {
@@ -63,7 +81,8 @@ export function BatchForm({cliente, resumed, onPlan}) {
   async function submit() {
     const complete = withDefaults({...draft, phone});
     validate(complete, columns, resumed);
-    onPlan(await makePlan(cliente, {columns, rows: selected}, complete));
+    lastChoices.set(cliente, {text: draft.text, filterColumn: draft.filterColumn, allowSeveral: draft.allowSeveral});
+    onPlan({...await makePlan(cliente, {columns, rows: selected}, complete), otherValues: otherValues(table, complete)});
   }
 
   function clear() {
@@ -104,6 +123,7 @@ export function BatchForm({cliente, resumed, onPlan}) {
           options=${[["", t("All rows")], ...columns.map(name => [name, t("Rows where {name} is…", {name})])]} />
         ${draft.filterColumn && html`<${Select} label=${draft.filterColumn} ...${choice("filterValue")} options=${pairs(values)} />`}
       </div>
+      ${Boolean(sheet.hiddenRows) && html`<${Notice}>${t("Hidden rows, which get no message: {count}.", {count: sheet.hiddenRows})}<//>`}
       <${Checkbox} name="allowSeveral" label=${t("Allow several different messages to one number")} checked=${draft.allowSeveral}
         onChange=${(/** @type {Edit} */ e) => change({allowSeveral: e.currentTarget.checked})} />
     <//>

@@ -15,7 +15,7 @@ import {fill, unmentionedDates} from "./table.js";
  * @property {string} [cause] Why the outbox rejected the message.
  */
 
-/** @typedef {Awaited<ReturnType<typeof makePlan>>} Plan */
+/** @typedef {Awaited<ReturnType<typeof makePlan>> & {otherValues: string}} Plan */
 
 const numbersPerCheck = 500;
 

@@ -74,7 +74,7 @@ export function Preview({cliente, ownNumber, plan, onBack}) {
 }
 
 /** @param {{plan: Plan, ownNumber: string}} props */
-function Outlook({plan: {draft, ready, newChats, mixedDates, endsAt, keywords}, ownNumber}) {
+function Outlook({plan: {draft, ready, newChats, mixedDates, endsAt, keywords, otherValues}, ownNumber}) {
   // A wrong country can give valid numbers of strangers. Two digits tell most countries apart, and the codes 1 and 7 have only one.
   const ownPrefix = `+${ownNumber.match(/[17]|\d\d/)?.[0] ?? ""}`;
   const foreign = ready.filter(({check}) => !check.number?.startsWith(ownPrefix)).length;
@@ -83,6 +83,7 @@ function Outlook({plan: {draft, ready, newChats, mixedDates, endsAt, keywords}, 
     <${Facts} items=${[
       [t("Batch name"), draft.tag],
       [t("Send to"), draft.filterColumn ? `${draft.filterColumn}: ${draft.filterValue}` : t("All rows")],
+      [t("Rows not selected"), otherValues],
       [t("Send at"), `${formatDateTime(draft.sendAt)} (${zone})`],
       [t("Estimated finish"), endsAt && formatDateTime(endsAt)],
       [t("Send until"), formatDateTime(draft.expiresAt)],

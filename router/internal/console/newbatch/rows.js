@@ -12,7 +12,7 @@ const statuses = {
   present: {label: t("Already in this batch"), tone: "neutral"},
   dropped: {label: t("Canceled or failed earlier"), hint: t("To send it again, give the batch another name.")},
   no_number: {label: t("No number|row")},
-  invalid: {label: t("Invalid number|row")},
+  invalid: {label: t("Invalid number|row"), hint: t("The cell must have just one number, with its area code. Check the country too.")},
   incomplete: {label: t("Incomplete number"), hint: t("The area code or some digits are missing.")},
   rounded: {label: t("Rounded number"), hint: t("The spreadsheet dropped digits. Choose the xlsx file, or format the column as text.")},
   ambiguous: {label: t("Unclear country"), hint: t("Write the number with + and its country code.")},
