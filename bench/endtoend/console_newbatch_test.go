@@ -139,7 +139,7 @@ func TestNewBatchGivesTheSameMessagesFromEveryForm(t *testing.T) {
 			b.setBatchField("filterColumn", "Date")
 			b.setBatchField("filterValue", c.date)
 			rows := b.previewBatch()
-			b.waitText("#batch-summary", "Rows not selected")
+			b.waitText("batch-summary", "Rows not selected")
 			b.run(chromedp.Click("#batch-back"), chromedp.Click("#batch-replace"))
 			return rows
 		}
