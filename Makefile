@@ -97,7 +97,7 @@ check-typescript:
 	cd router/internal/console && npm ci --loglevel=error && npm run --silent check
 
 # Checks the Python programs that have type annotations with ruff and mypy.
-TYPED_PYTHON := router/docs/bot/bot.py router/docs/bot/test_bot.py bench/interop/openapi/spellings.py
+TYPED_PYTHON := router/docs/bot/bot.py router/docs/bot/test_bot.py bench/interop/openapi/spellings.py bench/interop/mcp/python/oauth.py
 check-python:
 	deploy/install.sh python
 	python3 -m venv $(BIN)/python-lint

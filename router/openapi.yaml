@@ -6205,6 +6205,9 @@ paths:
         tools. A tool that fails returns 200, with `isError` in its result. `GET` and `DELETE` return 405.
 
         Any key can call this route, unless its only scope is `metrics`. It sees only the tools that its scopes `read` and `send` allow.
+
+        With `--mcp-oauth`, the route also accepts an OAuth access token. The `WWW-Authenticate` header of its 401 then leads to the
+        metadata that describes `/oauth/authorize` and `/oauth/token`.
       parameters:
         - name: X-Cliente-Id
           in: header

@@ -55,6 +55,7 @@ import (
 	"session-manager/router/internal/chatscope"
 	"session-manager/router/internal/edge"
 	"session-manager/router/internal/intake"
+	"session-manager/router/internal/oauth"
 	"session-manager/router/internal/quota"
 	"session-manager/router/internal/sse"
 	"session-manager/router/internal/suspension"
@@ -99,6 +100,9 @@ type Config struct {
 	Registry  *prometheus.Registry // receives the router's metrics, and is served at /metrics
 
 	TrustedProxies []netip.Prefix // proxies whose X-Forwarded-For names the caller in logs
+
+	// OAuthCallbacks turns on OAuth for /mcp, and lists the allowed redirect URIs. It requires Keys, Peers and PublicURL.
+	OAuthCallbacks []string
 }
 
 // Operator provides information about this node, its cluster and the accounts that exist.
@@ -149,6 +153,7 @@ type Router struct {
 	api        *api.Handler
 	media      *media.Handler
 	admin      *admin.Handler
+	oauth      *oauth.Server // nil if OAuth is off
 	chatScope  *chatscope.Guard
 	suspension *suspension.Guard
 	table      *call.Table
@@ -212,7 +217,7 @@ func New(cfg Config) (*Router, error) {
 	r.edge = edge.New(r.ctx, edge.Config{
 		Actions: r.table, Cloud: r.cloud, Serve: r.serve, Timeout: l.timeout, OnDelivered: r.sendReport, Audit: r.admin.RecordAudit,
 		Observe: r.metrics.served, OnPanic: r.onPanic, Keys: cfg.Keys, DefaultCliente: cfg.DefaultCliente, Origins: cfg.Origins,
-		TrustedProxies: cfg.TrustedProxies, EndsStream: r.suspension.EndsStream,
+		TrustedProxies: cfg.TrustedProxies, EndsStream: r.suspension.EndsStream, OAuth: r.oauth,
 		BaseURL: cfg.PublicURL, RequestIDPrefix: cfg.Incarnation[max(0, len(cfg.Incarnation)-10):] + "-", // the end of a ULID is random
 		ReadTimeout: l.ReadTimeout, IdleTimeout: l.IdleTimeout, MaxHeader: l.MaxHeader, MaxBody: l.MaxBody,
 		MaxStreamsPerKey: r.maxStreamsPerKey, UploadSlack: l.UploadSlack,

@@ -24,6 +24,7 @@ import (
 	"session-manager/router/call"
 	"session-manager/router/internal/chatscope"
 	"session-manager/router/internal/intake"
+	"session-manager/router/internal/oauth"
 	"session-manager/router/internal/suspension"
 	"session-manager/router/keys"
 )
@@ -39,7 +40,7 @@ func (r *Router) actions() []call.Action {
 	})
 	return slices.Concat(r.api.Routes(), people, queued, links, bridge, groups.Routes(r.api), channels.Routes(r.api),
 		chatstate.Routes(r.api), profile.Routes(r.api), stories.Routes(r.api), emulated.Routes(r.api, r.cfg.Emulator),
-		r.media.Routes(), r.admin.Routes(), []call.Action{
+		r.media.Routes(), r.admin.Routes(), r.oauth.Routes(), []call.Action{
 			r.mcpRoute(),
 			{Name: "events", Route: "GET /events", Scope: keys.Read, Account: call.ByHeaderOrAll, Number: 9,
 				Flags: call.Slow | call.Streaming, Query: "types", Owner: r.openStream, Local: r.events},
@@ -64,6 +65,9 @@ func (r *Router) newHandlers() {
 		OptOuts:        func() api.OptOutStore { return cfg.Stores().OptOuts },
 		Erasures:       func() api.Erasures { return cfg.Stores().Erasures },
 		Searcher:       func() api.Searcher { return cfg.Stores().Search },
+	}
+	if len(cfg.OAuthCallbacks) > 0 {
+		r.oauth = &oauth.Server{Issuer: cfg.PublicURL, Callbacks: cfg.OAuthCallbacks, Keys: cfg.Keys, DeriveKeys: cfg.Peers.DeriveKeys}
 	}
 	r.chatScope = &chatscope.Guard{Next: r.dispatch, Chat: cfg.Chat, ChatLog: r.chats, StoreTimeout: l.RequestTimeout, Log: cfg.Log}
 	r.suspension = &suspension.Guard{

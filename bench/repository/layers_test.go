@@ -75,7 +75,7 @@ var layers = [][]string{
 	{"router/keys", "router/listener", "router/internal/console", "router/internal/jsonbody", "router/internal/markdown"},
 	{"router/call", "router/internal/form", "router/internal/quota", "router/internal/sse"},
 	{"router/peer", "router/internal/accesslog", "router/internal/cloud", "router/internal/mcp", "router/internal/rest"},
-	{"router/internal/suspension"},
+	{"router/internal/oauth", "router/internal/suspension"},
 	{"router/api", "router/admin", "router/internal/edge", "router/internal/intake"},
 	{"router/api/contacts", "router/api/media", "router/api/outbox", "router/internal/chatscope"},
 	{"router/api/chatstate", "router/api/channels", "router/api/groups", "router/api/link", "router/api/stories", "router/api/profile"},

@@ -15,10 +15,12 @@ type mcpClientsCommand struct {
 	Node    string        `default:"bin/node24/node" type:"path" help:"Path of Node.js 22 or newer."`
 	HAProxy string        `default:"deploy/haproxy.cfg" name:"haproxy-config" type:"path" help:"The load balancer's configuration."`
 	Limit   time.Duration `default:"5m" help:"Timeout for the whole run."`
+
+	OnlyOAuth bool `name:"only-oauth" help:"Check only that the clients can sign in with OAuth."`
 }
 
 // Run runs the official MCP clients and the conformance checks.
 func (c *mcpClientsCommand) Run(ctx context.Context) error {
 	return mcp.Run(ctx, mcp.Options{BinDir: c.BinDir, Dir: c.Dir, Python: c.Python, Node: c.Node, HAProxyConfig: c.HAProxy,
-		Limit: c.Limit, Out: os.Stdout})
+		Limit: c.Limit, OnlyOAuth: c.OnlyOAuth, Out: os.Stdout})
 }

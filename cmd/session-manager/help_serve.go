@@ -27,6 +27,8 @@ var serveDocs = map[string]valueDoc{
 	"--trusted-proxy":              {"CIDR,...", "Proxies whose X-Forwarded-For names the caller in logs. It grants no access.", ""},
 	"--allowed-host":               {"NAME,...", "Domain names to accept in the Host header on ports that require no key.", ""},
 	"--cors-origin":                {"ORIGIN,...", "Origins that may call the API from a browser, such as https://app.example.", ""},
+	"--mcp-oauth":                  {"", "Let hosted assistants sign in to /mcp with OAuth. Needs API keys and --public-url.", ""},
+	"--mcp-oauth-redirect":         {"URL,...", "Exact callbacks that OAuth clients may use.", "those of ChatGPT and Claude"},
 	"--insecure":                   {"", "Allow non-loopback addresses without API keys or a cluster secret.", ""},
 	"--default-cliente":            {"ID", "Account to use for requests without X-Cliente-Id.", ""},
 	"--rate-limit":                 {"N", "Requests per second on this node, per API key and per account. 0 means no limit.", ""},

@@ -49,6 +49,8 @@ type serveCmd struct {
 	TrustedProxy            []string      `group:"callers"`
 	AllowedHost             []string      `group:"callers"`
 	CORSOrigin              []string      `group:"callers" name:"cors-origin"`
+	MCPOAuth                bool          `group:"callers" name:"mcp-oauth"`
+	MCPOAuthRedirect        []string      `group:"callers" name:"mcp-oauth-redirect"`
 	Insecure                bool          `group:"callers"`
 	Default                 int64         `group:"callers" name:"default-cliente"`
 	RateLimit               float64       `group:"callers" default:"0"`
@@ -177,7 +179,7 @@ func (c *serveCmd) options(s streams) (app.Options, error) {
 	o.Timing.TTL = c.LeaseTTL
 	for _, check := range []func(*app.Options) error{
 		c.checkEmulator, c.checkAddresses, c.loadSecrets, c.TLS.load, c.configureEtcd, c.checkStore, c.loadStoreKeys, c.configureWhatsApp,
-		c.checkLimits, c.Media.check, c.findConverters, c.checkTiming, c.configureLoopbackWebhooks,
+		c.checkLimits, c.Media.check, c.findConverters, c.checkTiming, c.configureLoopbackWebhooks, c.configureOAuth,
 		c.loadAPIKeys, // last, because it may create a file
 	} {
 		if err := check(&o); err != nil {

@@ -68,6 +68,7 @@ const (
 	Sweeping                           // has no body and affects many items at once, so whatever may select some of them is rejected
 	TakesCountry                       // default_country applies to the field or parameter to, or to the number in the path
 	SignedByChatwoot                   // needs the arguments ChatwootSignature and ChatwootTimestamp
+	OAuth                              // needs the argument RawQuery, and the whole Authorization header as Request.Credential
 	TextInPath                         // the final wildcard is a caller's text, whose slashes and dots must not be normalized
 	Sessionless                        // neither starts nor wakes a session; Owner gets nil if none is running
 )
@@ -220,6 +221,9 @@ func (t *Table) Methods(path string) (methods []string) {
 	slices.Sort(methods)
 	return methods
 }
+
+// RawQuery is the argument that holds the unparsed query of an action with the flag OAuth.
+const RawQuery = "raw query"
 
 // Country is the field or query parameter that names the country of national numbers.
 const Country = "default_country"

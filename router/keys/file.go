@@ -82,7 +82,7 @@ func (f *File) Current(g *Grant) *Grant {
 	for _, set := range [...]*Set{f.set.Load(), f.shared.Load()} {
 		for _, current := range *set {
 			if current.hash == g.hash && !current.expired() {
-				return current
+				return current.Without(g.withheld)
 			}
 		}
 	}

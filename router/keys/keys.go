@@ -52,6 +52,7 @@ type Grant struct {
 	used     *atomic.Bool        // whether it was used since the last report; nil: not tracked
 
 	clusterRef string // see Reference; empty for a key from a file
+	withheld   Scopes // see Without
 
 	// These describe the secret.
 	hash       [sha256.Size]byte

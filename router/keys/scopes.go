@@ -60,6 +60,18 @@ func (g *Grant) HasScope(s Scopes) bool {
 	return has&s == s
 }
 
+// Without returns a grant that lacks the given scopes, and doesn't get them from File.Current if the key is widened.
+func (g *Grant) Without(s Scopes) *Grant {
+	if s == 0 {
+		return g
+	}
+
+	limited := *g
+	limited.Scopes &^= s
+	limited.withheld |= s
+	return &limited
+}
+
 // defaultScopes returns the scopes of a key whose line lists none.
 func defaultScopes(all bool) Scopes {
 	if all {

@@ -76,6 +76,14 @@ func (p *Authenticator) Find(address string) (Node, error) {
 	return Node{}, ErrUnknownAddress
 }
 
+// DeriveKeys returns a 32-byte key for another purpose from each cluster secret, starting with the current one.
+func (p *Authenticator) DeriveKeys(purpose string) (derived [][]byte) {
+	for _, secret := range p.currentSecrets().Keys {
+		derived = append(derived, mac(secret, "key derived from a session-manager cluster's secret for ", purpose))
+	}
+	return derived
+}
+
 // Fingerprint identifies a secret without revealing it.
 func Fingerprint(secret []byte) string {
 	return hex.EncodeToString(mac(secret, "fingerprint of a session-manager cluster's secret")[:8])

@@ -29,24 +29,32 @@ type Options struct {
 	Python        string // virtual environment with the Python client
 	Node          string // Node.js 22 or newer, which the conformance suite needs
 	HAProxyConfig string // deploy/haproxy.cfg
+	OnlyOAuth     bool   // skip the other checks
 	Out           io.Writer
 	Limit         time.Duration // timeout for the whole run
 }
 
-// Run runs the conformance checks, and then a conversation with each client. It always stops its processes and removes their files.
+// Run checks OAuth and conformance, and then holds a conversation with each client. It always stops its processes and removes their files.
 func Run(ctx context.Context, o Options) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, o.Limit, fmt.Errorf("the run took longer than %v", o.Limit))
 	defer cancel()
 	if _, err := nodejs.Find(ctx, filepath.Join(o.Dir, "js"), conformancePackage); err != nil {
 		return err
 	}
+
+	for _, path := range []string{"", "/whatsapp"} {
+		if err := checkOAuth(ctx, o, path); err != nil {
+			return errors.Join(fmt.Errorf("OAuth: %w", err), context.Cause(ctx))
+		}
+	}
+	if o.OnlyOAuth {
+		return nil
+	}
+
 	if err := checkConformance(ctx, o); err != nil {
 		return errors.Join(err, context.Cause(ctx))
 	}
-	for _, p := range []program{
-		{"TypeScript", []string{o.Node, filepath.Join(o.Dir, "js", "dist", "main.js")}},
-		{"Python", []string{filepath.Join(o.Python, "bin", "python"), "-B", filepath.Join(o.Dir, "python", "main.py")}},
-	} {
+	for _, p := range o.programs("main") {
 		if err := p.check(ctx, o); err != nil {
 			return errors.Join(fmt.Errorf("%s: %w", p.language, err), context.Cause(ctx))
 		}
@@ -58,6 +66,14 @@ func Run(ctx context.Context, o Options) error {
 type program struct {
 	language string
 	command  []string
+}
+
+// programs returns the program with this name in each language.
+func (o Options) programs(name string) []program {
+	return []program{
+		{"TypeScript", []string{o.Node, filepath.Join(o.Dir, "js", "dist", name+".js")}},
+		{"Python", []string{filepath.Join(o.Python, "bin", "python"), "-B", filepath.Join(o.Dir, "python", name+".py")}},
+	}
 }
 
 // check starts a cluster and its load balancer, and holds the conversation through the program.

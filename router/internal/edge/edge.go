@@ -26,6 +26,7 @@ import (
 	"session-manager/router/call"
 	"session-manager/router/internal/accesslog"
 	"session-manager/router/internal/cloud"
+	"session-manager/router/internal/oauth"
 	"session-manager/router/internal/quota"
 	"session-manager/router/internal/sse"
 	"session-manager/router/keys"
@@ -50,6 +51,8 @@ type Config struct {
 	BaseURL         string // public URL of this service, https://host/path; if empty, derived from each request
 	Origins         Origins
 	RequestIDPrefix string // prefix of generated request IDs
+
+	OAuth *oauth.Server // nil if no access tokens are accepted
 
 	TrustedProxies []netip.Prefix // proxies whose X-Forwarded-For names the caller in logs
 
@@ -175,10 +178,10 @@ func (s *Server) handleExpect(baseCtx context.Context, ctx *fasthttp.RequestCtx,
 	h.read(&ctx.Request.Header)
 	req := &call.Request{RequestID: s.requestID(h.requestID)}
 	resp, ok := s.admit(ctx, req, &h, trusted)
-	if ok && !trusted {
+	action, _ := s.find(ctx.Method(), ctx.Path(), &h)
+	if ok && !trusted && !isOAuth(action) {
 		resp, ok = s.authenticate(baseCtx, ctx, req, &h)
 	}
-	action, _ := s.find(ctx.Method(), ctx.Path(), &h)
 	if ok && ctx.Request.Header.ContentLength() <= s.maxBodySize(action) {
 		return fasthttp.StatusContinue
 	}

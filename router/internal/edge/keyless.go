@@ -14,6 +14,11 @@ func (s *Server) handleKeyless(baseCtx context.Context, ctx *fasthttp.RequestCtx
 	if flags&call.NeedsCredential != 0 {
 		req.Credential, h.isPrivate = string(h.presentedKey()), true
 	}
+	if isOAuth(req.Action) {
+		req.Set(call.RawQuery, string(ctx.URI().QueryString()))
+		req.Credential = string(h.authorization)
+		h.isPrivate = true
+	}
 	if flags&call.SignedByChatwoot != 0 {
 		for _, name := range []string{call.ChatwootSignature, call.ChatwootTimestamp} {
 			req.Set(name, string(ctx.Request.Header.Peek(name)))
@@ -31,6 +36,9 @@ func (s *Server) handleKeyless(baseCtx context.Context, ctx *fasthttp.RequestCtx
 		defer b.release()
 	}
 	resp := s.cfg.Serve(req)
+	if isOAuth(req.Action) && resp.Status == fasthttp.StatusUnauthorized {
+		s.rejections.add(ctx, req, "unknown OAuth client or secret")
+	}
 	if flags&call.Audited != 0 && resp.Status < fasthttp.StatusBadRequest { // anyone can cause a rejection, and could flood the log
 		s.audit(ctx, req, &resp, ctx.Time())
 	}

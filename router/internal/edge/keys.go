@@ -14,7 +14,7 @@ import (
 // authenticate sets req.Grant from the caller's key. If ok is false, the caller must return resp.
 func (s *Server) authenticate(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *call.Request, h *headers) (resp call.Response,
 	ok bool) {
-	key := h.presentedKey()
+	key, withheld := s.callerKey(ctx, h)
 	if len(key) > 0 {
 		if req.Grant = s.cfg.Keys.Check(key); req.Grant == nil {
 			req.Grant = s.cfg.Keys.Lookup(baseCtx, key) // the key may have just been created
@@ -22,6 +22,7 @@ func (s *Server) authenticate(baseCtx context.Context, ctx *fasthttp.RequestCtx,
 	}
 	switch {
 	case req.Grant != nil:
+		req.Grant = req.Grant.Without(withheld)
 		return resp, true
 	case len(key) > 0 && !s.cfg.Keys.IsComplete():
 		return req.Reject(codes.NotReady, "This node has not loaded all API keys yet; retry"), false

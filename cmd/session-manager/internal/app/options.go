@@ -68,6 +68,8 @@ type Options struct {
 
 	TrustedProxies []netip.Prefix // proxies whose X-Forwarded-For names the caller in logs
 
+	OAuthCallbacks []string // allowed redirect URIs; if empty, OAuth for /mcp is off
+
 	APIKeys *keys.File // keys required at Listen; optional
 	// AdminKeyRef is the reference to the key in --admin-key-file, or "" if the node uses no such file.
 	AdminKeyRef string

@@ -119,6 +119,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		FileGuard:        o.addressGuard(o.Media.AllowPrivate),
 		Converters:       o.Media.Converters,
 		PublicURL:        o.PublicURL,
+		OAuthCallbacks:   o.OAuthCallbacks,
 		Emulator:         o.OwnEmulator,
 		DefaultCliente:   o.DefaultCliente,
 		MaxReconnections: session.MaxReconnections, Person: session.ParsePerson, Chat: address.Parse,
