@@ -179,7 +179,7 @@ func (s *Server) handleExpect(baseCtx context.Context, ctx *fasthttp.RequestCtx,
 	req := &call.Request{RequestID: s.requestID(h.requestID)}
 	resp, ok := s.admit(ctx, req, &h, trusted)
 	action, _ := s.find(ctx.Method(), ctx.Path(), &h)
-	if ok && !trusted && !isOAuth(action) {
+	if ok && !trusted && (action == nil || action.Scope != 0) {
 		resp, ok = s.authenticate(baseCtx, ctx, req, &h)
 	}
 	if ok && ctx.Request.Header.ContentLength() <= s.maxBodySize(action) {
