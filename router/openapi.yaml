@@ -7269,6 +7269,12 @@ components:
           maximum: 200
         mark_read: {type: [boolean, "null"], description: Whether an agent's answer sends read receipts.}
         resume_bot: {type: [boolean, "null"], description: Whether resolving a conversation hands its chat back to the bot.}
+    WebhookGroups:
+      type: [string, "null"]
+      enum: [all, addressed, null]
+      description: |
+        With `addressed`, the webhook gets a group's messages, edits and reactions only if they mention the account or refer to one of its
+        messages. Responses omit the default, `all`.
     WebhookBurst:
       type: [object, "null"]
       description: >-
@@ -8242,6 +8248,7 @@ components:
         chatwoot: {$ref: "#/components/schemas/ChatwootSettings"}
         burst: {$ref: "#/components/schemas/WebhookBurst"}
         unless_bot_paused: {type: [boolean, "null"], description: Whether to skip what people write in chats where the bot is paused.}
+        groups: {$ref: "#/components/schemas/WebhookGroups"}
         history:
           type: [boolean, "null"]
           description: >-
@@ -10022,6 +10029,7 @@ components:
         chatwoot: {$ref: "#/components/schemas/ChatwootSettings"}
         burst: {$ref: "#/components/schemas/WebhookBurst"}
         unless_bot_paused: {type: [boolean, "null"], description: Whether to skip what people write in chats where the bot is paused.}
+        groups: {$ref: "#/components/schemas/WebhookGroups"}
         history:
           type: [boolean, "null"]
           description: >-
@@ -10081,6 +10089,7 @@ components:
         chatwoot: {$ref: "#/components/schemas/ChatwootInbox"}
         burst: {$ref: "#/components/schemas/WebhookBurst"}
         unless_bot_paused: {type: [boolean, "null"], description: Whether to skip what people write in chats where the bot is paused.}
+        groups: {$ref: "#/components/schemas/WebhookGroups"}
         history:
           type: [boolean, "null"]
           description: >-

@@ -72,13 +72,15 @@ func TestConsoleSetsUpABotsWebhook(t *testing.T) {
 	b := f.browse(f.Nodes()[0], "/#/accounts/"+c.String()+"/webhooks")
 	b.run(chromedp.Click("#add-webhook"), chromedp.SendKeys("dialog [name=url]", url), chromedp.Click("#bot-options summary"),
 		chromedp.Click("[name=unless_bot_paused]"), chromedp.Click("[name=burst]"), chromedp.SetValue("[name=quiet_seconds]", "5"),
-		chromedp.Click("dialog [type=submit]"))
+		chromedp.Click("[name=groups]"), chromedp.Click("dialog [type=submit]"))
 	b.takeSecret()
-	f.waitBody(c, "/webhooks", `"burst":{"quiet_seconds":5,"max_seconds":20}`, `"unless_bot_paused":true`)
+	f.waitBody(c, "/webhooks", `"burst":{"quiet_seconds":5,"max_seconds":20}`, `"unless_bot_paused":true`, `"groups":"addressed"`)
 
 	b.chooseFromMenu(webhookRow, "Edit")
+	b.run(chromedp.Click("[name=groups]:checked"))
 	b.run(chromedp.Click("[name=burst]:checked"), chromedp.Click("dialog [type=submit]"), chromedp.WaitNotPresent("dialog"))
 	b.run(chromedp.Reload())
 	b.chooseFromMenu(webhookRow, "Edit")
 	b.run(chromedp.WaitVisible("[name=burst]:not(:checked)"), chromedp.WaitVisible("[name=unless_bot_paused]:checked"))
+	b.run(chromedp.WaitVisible("[name=groups]:not(:checked)"))
 }

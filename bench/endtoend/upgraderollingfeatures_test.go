@@ -25,6 +25,7 @@ var rollingFeatures = []func(*rollingFixture) (check func(*cluster.Node)){
 	(*rollingFixture).pollsWithAddedOptionsAreRead, // harmless
 	(*rollingFixture).disappearingMessagesOpen,     // harmless
 	(*rollingFixture).recoverMissedSurvives,        // harmless
+	(*rollingFixture).addressedGroupsAreRefused,    // refused
 	(*rollingFixture).missedCallsAreListed,         // harmless
 	(*rollingFixture).erasedPeopleCanWriteAgain,    // harmless
 	(*rollingFixture).ignoringGroupsIsRefused,      // refused

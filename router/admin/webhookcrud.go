@@ -37,6 +37,7 @@ type webhookBody struct {
 	UserIDInFrom bool              `json:"user_id_in_from,omitempty"`
 
 	Burst           account.Burst `json:"burst,omitzero"`
+	Groups          string        `json:"groups,omitempty"`
 	UnlessBotPaused bool          `json:"unless_bot_paused,omitempty"`
 	History         *bool         `json:"history,omitempty"`
 	Chatwoot        chatwootBody  `json:"chatwoot,omitzero"`
@@ -50,7 +51,7 @@ func webhookBodyOf(w *account.Webhook) webhookBody {
 		Format: w.Format, Media: w.Media, Enabled: w.Enabled, Paused: w.Paused, CreatedAt: rest.Time(w.CreatedAt),
 		Timeout: w.Timeout, MaxAttempts: w.MaxAttempts, UserIDInFrom: w.UserIDInFrom, webhookHealth: healthOf(w),
 		Burst: w.Burst, UnlessBotPaused: w.UnlessBotPaused, Chatwoot: chatwootBodyOf(&w.Chatwoot),
-		History: w.History,
+		History: w.History, Groups: w.Groups,
 	}
 	if w.Cliente != 0 {
 		b.Cliente = &w.Cliente

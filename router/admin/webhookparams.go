@@ -37,6 +37,7 @@ type webhookParams struct {
 	VerifyToken  *string `json:"verify_token"`
 	Secret       *string `json:"secret"`
 
+	Groups          *string         `json:"groups"`
 	UnlessBotPaused *bool           `json:"unless_bot_paused"`
 	RawBurst        json.RawMessage `json:"burst"` // null removes it, so it differs from an absent field
 	burst           *account.Burst  // RawBurst, decoded
@@ -119,6 +120,12 @@ func (p *webhookParams) apply(w *account.Webhook) {
 	}
 	if p.RawHistory != nil {
 		w.History = p.history
+	}
+	if p.Groups != nil {
+		w.Groups = *p.Groups
+	}
+	if w.Groups == "all" { // the default isn't stored, so it needs no version check
+		w.Groups = ""
 	}
 	if p.UnlessBotPaused != nil {
 		w.UnlessBotPaused = *p.UnlessBotPaused

@@ -62,6 +62,9 @@ func (s *subject) author() address.Person { return address.PersonAt(s.From, s.LI
 
 // ignores reports whether the webhook's settings exclude the event.
 func (h *hook) ignores(e *account.Event) bool {
+	if h.Groups != "" && isUnaddressed(e) {
+		return true
+	}
 	if len(h.Ignore) == 0 && !h.UnlessBotPaused && !bytes.Contains(e.Payload, []byte(`"history":`)) {
 		return false
 	}
@@ -80,8 +83,14 @@ func (h *hook) skipsImported(e *account.Event, s *subject) bool {
 		return !*h.History
 	}
 
-	asksBot := h.collects(e) || h.Burst.IsSet() && e.Name == account.EventEdited
-	return s.FullHistory || asksBot || h.Format == account.FormatChatwoot && !s.Missed
+	return s.FullHistory || h.asksBot(e) || h.Format == account.FormatChatwoot && !s.Missed
+}
+
+// asksBot reports whether the receiver is a bot that may answer the event. That takes seconds, so only the event's chat waits for it.
+func (h *hook) asksBot(e *account.Event) bool { return h.Burst.IsSet() && mayNeedReply(e) }
+
+func mayNeedReply(e *account.Event) bool {
+	return e.Name == account.EventMessage || e.Name == account.EventEdited || e.Name == account.EventReaction
 }
 
 // collects reports whether the webhook gets events like this one in bursts.

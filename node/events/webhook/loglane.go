@@ -109,7 +109,7 @@ func (l *logLane) handle(w *worker, e *account.Event, rest batch) bool {
 		return false
 	case h.collects(e):
 		return l.collect(h, e, s)
-	case s != nil && (s.Media != nil || len(deliveries.inChat(s.chatHash())) > 0):
+	case s != nil && (h.asksBot(e) || s.Media != nil || len(deliveries.inChat(s.chatHash())) > 0):
 		return l.handOver(l.newDelivery(e, s.chatHash()))
 	case !w.paused:
 		return l.send(w, h, e, s.chatHash(), rest)
@@ -125,7 +125,7 @@ func (l *logLane) handle(w *worker, e *account.Event, rest batch) bool {
 func inspect(w *worker, h *hook, e *account.Event) (skip bool, s *subject, err error) {
 	w.unlocked(func() {
 		skip = !h.wants(e)
-		if !skip && (h.collects(e) || h.target().keepsOrder()) {
+		if !skip && (h.asksBot(e) || h.target().keepsOrder()) {
 			s = new(subjectOf(e))
 		}
 	})

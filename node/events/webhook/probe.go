@@ -32,7 +32,7 @@ func (l *logLane) probe(w *worker, h *hook, e *account.Event, res result, rest b
 	l.head.probes++
 	between := found[:len(found)-1]
 	probe := &found[len(found)-1]
-	if h.collects(probe) { // its burst will serve as the probe
+	if h.asksBot(probe) { // its delivery will serve as the probe
 		l.passOver(w, h, e, res, between, res)
 		return true
 	}
@@ -71,7 +71,7 @@ func (l *logLane) passOver(w *worker, h *hook, first *account.Event, firstResult
 }
 
 // nextWanted returns the first n events that the webhook wants, from rest and then from the log. It returns fewer if n batches of the log
-// hold no more or one belongs in a burst, and none only if there are none at all. Only the last one has its payload.
+// hold no more or one is for a bot, and none only if there are none at all. Only the last one has its payload.
 func (l *logLane) nextWanted(w *worker, h *hook, rest batch, n int) (found []account.Event, err error) {
 	if l.search.hook != h {
 		l.search = probeSearch{hook: h}
@@ -93,7 +93,7 @@ func (l *logLane) nextWanted(w *worker, h *hook, rest batch, n int) (found []acc
 			if len(found) > 0 {
 				found[len(found)-1].Payload = nil
 			}
-			if found = append(found, e); len(found) == n || h.collects(&e) {
+			if found = append(found, e); len(found) == n || h.asksBot(&e) {
 				return found, nil
 			}
 		}

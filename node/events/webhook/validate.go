@@ -72,7 +72,7 @@ func (s *Service) validate(w, old *account.Webhook) error {
 		return invalid("ignore can have at most %d entries", maxList)
 	}
 	if err := cmp.Or(validateSize(w, old), validateIgnore(w, old), validateCloud(w, old), validateChatwoot(w, old),
-		validateBurst(w)); err != nil {
+		validateBurst(w), validateGroups(w)); err != nil {
 		return err
 	}
 	for name, value := range w.Headers {

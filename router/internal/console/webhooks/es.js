@@ -89,6 +89,8 @@ export default {
   "Signature": "Firma",
   "Signing secret": "Secreto de firma",
   "Skip chats in which the bot is paused": "Omitir los chats en los que el bot está en pausa",
+  "Skip group messages that don't mention or reply to the account":
+    "Omitir los mensajes de grupo que no mencionan ni responden a la cuenta",
   "Some events fail: {why}": "Algunos eventos fallan: {why}",
   "Status": "Estado",
   "Take the inbox over from another program": "Reemplazar a otro programa que use la bandeja",
