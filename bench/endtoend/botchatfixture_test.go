@@ -28,9 +28,9 @@ type modelQuestion struct {
 	reply chan string
 }
 
-func startBotChat(t *testing.T, command []string) *botChat {
+func startBotChat(t *testing.T, command []string, env ...string) *botChat {
 	c := &botChat{outboxFixture: joinShared(t, cluster.SQLite, 1).withOutbox(), questions: make(chan modelQuestion, 100)}
-	c.recorder = c.startGuideBot(command, 1, startFakeModel(t, c.complete))
+	c.recorder = c.startGuideBot(command, 1, startFakeModel(t, c.complete), env...)
 	return c
 }
 

@@ -177,7 +177,8 @@ var botTranscripts = map[string]func(c *botChat){
 
 		c.writes("We are closed")
 		c.waitBody(c.c, "/chats?needs_person=true", `"needs_person_since":"2`)
-		c.phoneShows("OK", "Noted")
+		c.writes("We are closed")
+		c.phoneShows("OK", "Noted", botFallback)
 	},
 
 	"the customer asks for a person": func(c *botChat) {

@@ -66,7 +66,7 @@ func (r *burstRecorder) ServeHTTP(w http.ResponseWriter, request *http.Request) 
 
 	r.mu.Lock()
 	switch i := slices.IndexFunc(r.bursts, func(other burst) bool { return other.ID == b.ID }); {
-	case b.Event == "message.edited":
+	case b.Event == "message.edited", b.Event == "message.reaction", b.Event == "chat.needs_person":
 	case b.Event != "message.burst", i >= 0 && !slices.Equal(r.bursts[i].Payload.Messages, b.Payload.Messages):
 		r.t.Errorf("got %s, want a new burst or an exact repetition", body)
 	case i < 0:

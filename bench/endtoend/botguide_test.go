@@ -72,25 +72,25 @@ func proxyTo(target func() string) http.Handler {
 }
 
 // startGuideBot starts a bot behind a recorder. The bot reaches the nodes in turn, as through a load balancer.
-func (f *outboxFixture) startGuideBot(command []string, quietSeconds int, modelURL string) *burstRecorder {
+func (f *outboxFixture) startGuideBot(command []string, quietSeconds int, modelURL string, env ...string) *burstRecorder {
 	f.t.Helper()
 	var turn atomic.Int64
 	nodes := f.Nodes()
-	balancer := httptest.NewServer(proxyTo(func() string { return nodes[int(turn.Add(1))%len(nodes)].URL() }))
+	balancer := httptest.NewServer(withFakeTranscripts(proxyTo(func() string { return nodes[int(turn.Add(1))%len(nodes)].URL() })))
 	f.t.Cleanup(balancer.Close)
 	port, err := ports.Reserve(ports.Loopback)
 	f.must(err)
 	f.t.Cleanup(port.Close)
 	address := fmt.Sprint("http://127.0.0.1:", port.Number())
 
-	recorder := f.addBotWebhook(quietSeconds, "message.edited")
+	recorder := f.addBotWebhook(quietSeconds, "message.edited", "message.reaction", "chat.needs_person")
 	recorder.respondWith(proxyTo(func() string { return address }))
 	bot := process.New(process.Spec{
 		Name: "bot", Path: command[0], Args: command[1:], Log: filepath.Join(f.t.TempDir(), "bot.log"),
-		Env: []string{
-			"GATEWAY_URL=" + balancer.URL, "MODEL_URL=" + modelURL, "CHAT_MODEL=fake", "VOICE_MODEL=fake",
+		Env: append([]string{
+			"GATEWAY_URL=" + balancer.URL, "MODEL_URL=" + modelURL, "CHAT_MODEL=fake",
 			"BOT_SECRET=" + recorder.webhook.Secret, fmt.Sprint("BOT_PORT=", port.Number()),
-		},
+		}, env...),
 		Ready: func(context.Context, string) (bool, error) { // an unsigned request must be rejected
 			response, err := http.Post(address, "application/json", strings.NewReader("{}"))
 			return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusUnauthorized, nil

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -14,14 +15,37 @@ import (
 	"session-manager/bench/testkit/samples"
 )
 
-// The fake model hears "spoken" in goodVoice, and fails on badVoice as whisper.cpp does.
+// The transcript of goodVoice is "spoken", and that of badVoice fails.
 var (
 	goodVoice = phone.SendRequest{Type: "voice", File: &phone.Attachment{Data: samples.OggOpus(150, 312), Seconds: 3}}
 	badVoice  = phone.SendRequest{Type: "voice", File: &phone.Attachment{Data: samples.OggOpus(100, 312), Seconds: 2}}
 )
 
+var dateAndTime = regexp.MustCompile(`It is now \w{3} \w{3} \d\d \d{4} \d\d:\d\d`)
+
+// withFakeTranscripts answers requests for transcripts from the message's file, because the shared clusters have no transcription service.
+func withFakeTranscripts(gateway http.Handler) http.Handler {
+	mux := http.NewServeMux()
+	mux.Handle("/", gateway)
+	mux.HandleFunc("GET /messages/{id}/transcript", func(w http.ResponseWriter, r *http.Request) {
+		file := httptest.NewRecorder()
+		r.URL.Path = "/messages/" + r.PathValue("id") + "/media"
+		gateway.ServeHTTP(file, r)
+
+		switch {
+		case file.Code != http.StatusOK:
+			w.WriteHeader(file.Code)
+		case bytes.Equal(file.Body.Bytes(), goodVoice.File.Data):
+			_ = json.NewEncoder(w).Encode(object{"text": "spoken"})
+		default:
+			http.Error(w, "TRANSCRIPTION_FAILED", http.StatusFailedDependency)
+		}
+	})
+	return mux
+}
+
 // startFakeModel starts an OpenAI-compatible service that rejects what real ones reject. complete gets the turns of the customer and the
-// shop, which alternate, and returns the reply or the status of an error.
+// shop, which alternate, and returns the reply or the status of an error. A reply that is valid JSON is sent as such.
 func startFakeModel(t *testing.T, complete func(ctx context.Context, turns []string) (reply string, status int)) (url string) {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /chat/completions", func(w http.ResponseWriter, r *http.Request) {
@@ -34,6 +58,10 @@ func startFakeModel(t *testing.T, complete func(ctx context.Context, turns []str
 			return
 		}
 
+		if !dateAndTime.MatchString(in.Messages[0].Content) {
+			t.Errorf("the model isn't told the date and time: %s", body)
+		}
+
 		var turns []string
 		for i, m := range in.Messages[1:] {
 			if m.Role != []string{"user", "assistant"}[i%2] || m.Content == "" {
@@ -43,23 +71,13 @@ func startFakeModel(t *testing.T, complete func(ctx context.Context, turns []str
 		}
 
 		reply, status := complete(r.Context(), turns)
+		var content any = reply
+		if json.Valid([]byte(reply)) {
+			content = json.RawMessage(reply)
+		}
 		if w.WriteHeader(status); status == http.StatusOK {
-			_ = json.NewEncoder(w).Encode(object{"choices": []object{{"message": object{"content": reply}}}})
+			_ = json.NewEncoder(w).Encode(object{"choices": []object{{"message": object{"content": content}}}})
 		}
-	})
-
-	mux.HandleFunc("POST /audio/transcriptions", func(w http.ResponseWriter, r *http.Request) {
-		file, header, err := r.FormFile("file")
-		if err != nil || header.Filename != "voice.ogg" || r.FormValue("model") == "" {
-			t.Errorf("the model got the invalid upload %+v: %v", header, err)
-			return
-		}
-
-		if data, _ := io.ReadAll(file); !bytes.Equal(data, goodVoice.File.Data) {
-			http.Error(w, "failed to read audio data", http.StatusInternalServerError)
-			return
-		}
-		_ = json.NewEncoder(w).Encode(object{"text": " [BLANK_AUDIO] spoken"})
 	})
 
 	server := httptest.NewServer(mux)

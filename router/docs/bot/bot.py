@@ -5,7 +5,6 @@ import json
 import os
 import re
 import time
-import uuid
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor, wait
 from datetime import datetime
@@ -22,10 +21,14 @@ Object = dict[str, Any]
 
 env = os.environ
 HANDOVER = "[PERSON]"
+SILENCE = "[NOTHING]"
 PROMPT = f"""You answer the customers of a small shop on WhatsApp. Be brief, and reply once to the conversation as it stands.
 Lines in brackets describe what isn't text. You can't see photos or files, so don't guess what they show.
+In a group, answer only the last message, which is addressed to you.
+If nothing needs to be said, such as after thanks, write only {SILENCE}.
 If the customer wants a person, or you can't help, say that a colleague will answer, and end with {HANDOVER}."""
 FALLBACK = "A colleague will answer you soon."
+PATIENCE = int(env.get("BOT_PATIENCE", 120))  # How many seconds a customer waits for a model that is down.
 SECRET = env["BOT_SECRET"].encode()
 
 
@@ -45,28 +48,36 @@ def answer(event: Object) -> None:
     # The customer may write, edit or delete while the model is writing.
     messages = read_chat(account, burst)
     seen: list[Object] = []
-    while customers_words(messages) != customers_words(seen):
+    while customers_words(burst, messages) != customers_words(burst, seen):
         seen = messages
-        text = compose(account, burst, seen) or HANDOVER
+        text = compose(account, event, seen) or HANDOVER
         messages = read_chat(account, burst)
 
-    reply = {"to": burst["chat"], "message": text.replace(HANDOVER, "").strip() or FALLBACK, "markdown": True, "unless_bot_paused": True}
-    whatsapp(account, "POST /send", reply, key=event["id"], before_retry=lambda: read_chat(account, burst))
+    if text != SILENCE:
+        words = text.replace(HANDOVER, "").replace(SILENCE, "").strip() or FALLBACK
+        reply = {"to": burst["chat"], "message": words, "markdown": True, "unless_bot_paused": True}
+        whatsapp(account, "POST /send", reply, key=event["id"], before_retry=lambda: read_chat(account, burst))
     if HANDOVER in text:
         whatsapp(account, f"PUT /chats/{burst['chat']}/bot-pause", {"minutes": 60, "needs_person": True})
+    whatsapp(account, f"POST /chats/{burst['chat']}/read", {})
 
 
-def answer_edit(event: Object) -> None:
-    """Answer again if the customer has edited a message after the bot's last reply. A burst covers any other edit."""
-    edit = event["payload"]
-    latest = latest_messages(str(event["cliente_id"]), edit["chat"])
-    ids = [m["id"] for m in latest]
-    if edit["from_me"] or edit["refers_to"]["id"] not in ids:
+def answer_change(event: Object) -> None:
+    """Answer an edit that no reply has followed, or a reaction to the shop's last reply."""
+    change = event["payload"]
+    is_reaction = event["event"] == "message.reaction"
+    latest = latest_messages(str(event["cliente_id"]), change["chat"])
+    target = next((m for m in latest if m["id"] == change.get("refers_to", {}).get("id")), None)
+    if change["from_me"] or not target or target["from_me"] != is_reaction:
         return
 
-    if latest[0].get("origin") == "api" and latest[0]["timestamp"] < edit["timestamp"]:
-        since = latest[: ids.index(edit["refers_to"]["id"]) + 1]
-        answer({**event, "payload": {"chat": edit["chat"], "messages": [m for m in reversed(since) if not m["from_me"]]}})
+    later = latest[: latest.index(target)][::-1]
+    replies = [m for m in later if m["from_me"] and m.get("origin") not in ("outbox", "automatic")]
+    if any(is_reaction or m["timestamp"] >= change["timestamp"] for m in replies):
+        return
+
+    between = [m for m in later if m["from"] == change["from"] and m["timestamp"] < change["timestamp"]]
+    answer({**event, "payload": {**change, "messages": [target, *between]}})
 
 
 def latest_messages(account: str, chat: str) -> list[Object]:
@@ -77,14 +88,21 @@ def read_chat(account: str, burst: Object) -> list[Object]:
     """Return the chat as it is now, ending with the burst's messages."""
     latest = latest_messages(account, burst["chat"])
     members = {m["id"]: m for m in burst["messages"]}
-    if any(gets_own_reply(m) for m in takewhile(lambda m: m["id"] not in members, latest)):
+    if not burst["is_group"] and any(gets_own_reply(m) for m in takewhile(lambda m: m["id"] not in members, latest)):
         raise NoReplyNeeded
 
     members |= {m["id"]: m for m in latest if m["id"] in members}
     messages = [m for m in reversed(latest) if m["id"] not in members] + list(members.values())
-    if all(m.get("revoked") for m in takewhile(lambda m: not m["from_me"], reversed(messages))):
+    messages = [line for m in messages for line in with_reactions(m)]
+    if all(m.get("revoked") for m in takewhile(lambda m: not m["from_me"], reversed(addressed(burst, messages)))):
         raise NoReplyNeeded
     return messages
+
+
+def with_reactions(message: Object) -> list[Object]:
+    """Return a message and, if it is the shop's, the customers' reactions in the form of messages."""
+    reactions = [r for r in message.get("reactions", []) if message["from_me"] and not r["from_me"]]
+    return [message, *({**r, "is_group": message["is_group"], "display_text": f"[Reaction: {r['emoji']}]"} for r in reactions)]
 
 
 def gets_own_reply(message: Object) -> bool:
@@ -92,41 +110,60 @@ def gets_own_reply(message: Object) -> bool:
     return "type" in message and not any(message.get(field) for field in ("from_me", "history", "bot_paused_until", "revoked"))
 
 
-def customers_words(messages: list[Object]) -> list[str]:
-    return [m["display_text"] for m in messages if not m["from_me"]]
+def addressed(burst: Object, messages: list[Object]) -> list[Object]:
+    """Leave out a group's other messages, which must not delay the reply."""
+    return messages[-len(burst["messages"]) :] if burst["is_group"] else messages
 
 
-def compose(account: str, burst: Object, messages: list[Object]) -> str:
+def customers_words(burst: Object, messages: list[Object]) -> list[str]:
+    return [m["display_text"] for m in addressed(burst, messages) if not m["from_me"]]
+
+
+def compose(account: str, event: Object, messages: list[Object]) -> str:
     """Ask the model. Show "typing…" only if it is at work on a fresh message, and not at each retry in an outage."""
-    age = time.time() - datetime.fromisoformat(messages[-1]["timestamp"]).timestamp()
+    burst = event["payload"]
+    age = time.time() - datetime.fromisoformat(event["timestamp"]).timestamp()
     with ThreadPoolExecutor() as pool:
         work = pool.submit(complete, account, messages)
         if age < 10 and not wait([work], timeout=1).done:
             show(account, burst, "typing")
             wait([work])
             show(account, burst, "paused")
+
+    try:
         return work.result()
+    except Exception as error:
+        if isinstance(error, NoReplyNeeded) or (isinstance(error, Unavailable) and age < PATIENCE):
+            raise
+        print("The model has failed:", repr(error), flush=True)
+        return HANDOVER
 
 
 def complete(account: str, messages: list[Object]) -> str:
     # Some chat templates require that the turns alternate, and begin with the user's.
-    turns = [{"role": "system", "content": PROMPT}]
+    turns = [{"role": "system", "content": f"{PROMPT}\nIt is now {time.strftime('%a %b %d %Y %H:%M %Z')}."}]
     if messages[0]["from_me"]:
         turns.append({"role": "user", "content": "[No earlier messages]"})
 
     for message in messages:
         role = "assistant" if message["from_me"] else "user"
         text = describe(account, message)
+        if message["is_group"] and role == "user":
+            text = f"[From {message.get('name') or 'a member'}, {message['from'].split('@')[0]}]\n{text}"
         if turns[-1]["role"] == role:
             turns[-1]["content"] += "\n" + text
         else:
             turns.append({"role": role, "content": text})
 
-    completion = model("/chat/completions", json.dumps({"model": env["CHAT_MODEL"], "messages": turns}).encode(), "application/json", 40)
+    return only_answer(model(turns) or "")
 
-    # Some models think aloud before they reply, or emphasize the marker.
-    reply = str(completion["choices"][0]["message"]["content"] or "").split("</think>")[-1].strip()
-    return re.sub(r"[*_`]*\[PERSON][*_`]*", HANDOVER, reply)
+
+def only_answer(content: str | list[Object]) -> str:
+    """Remove a model's reasoning, which may lack either of its tags, and any emphasis around a marker."""
+    text = content if isinstance(content, str) else "".join(part["text"] for part in content if part["type"] == "text")
+    text = re.sub(r"(?is)<(think|thinking|thought)>.*?(</\1>|$)", "", text)
+    text = re.sub(r"(?is)^.*</(think|thinking|thought)>", "", text)
+    return re.sub(r"[*_`]*(\[(PERSON|NOTHING)])[*_`.]*", r"\1", text).strip()
 
 
 def describe(account: str, message: Object) -> str:
@@ -136,31 +173,21 @@ def describe(account: str, message: Object) -> str:
         return text
 
     try:
-        if message.get("type") == "voice" and message["media"]["url"]:
-            return text + "\n" + transcribe(account, message["media"]["url"])
-        if message.get("type") == "order":
-            return text + "\n" + list_cart(account, message["chat"], message["id"])
-    except (Unavailable, RuntimeError) as error:  # One bad file must not block its chat. In an outage, the completion fails too.
+        if message.get("type") in ("voice", "order"):
+            return text + "\n" + open_message(account, message["chat"], message["id"], message["type"])
+    except (Unavailable, RuntimeError) as error:  # One bad file must not block its chat.
         print("A message can't be opened:", error)
         return text + "\n[It can't be opened. Ask for it as text.]"
     return text
 
 
 @lru_cache(maxsize=1000)
-def transcribe(account: str, url: str) -> str:
-    boundary = uuid.uuid4().hex
-    part = f"--{boundary}\r\nContent-Disposition: form-data; name="
-    start = f'{part}"model"\r\n\r\n{env.get("VOICE_MODEL", "")}\r\n{part}"file"; filename="voice.ogg"\r\nContent-Type: audio/ogg\r\n\r\n'
-    form = start.encode() + whatsapp(account, "GET " + url, seconds=15) + f"\r\n--{boundary}--\r\n".encode()
-
-    result = model("/audio/transcriptions", form, f"multipart/form-data; boundary={boundary}", 15)
-    return str(result["text"]).replace("[BLANK_AUDIO]", "").strip() or "[Silence]"
-
-
-@lru_cache(maxsize=1000)
-def list_cart(account: str, chat: str, message_id: str) -> str:
-    cart = json.loads(whatsapp(account, f"GET /messages/{quote(message_id, safe='')}/order?chat={chat}", seconds=15))
-    return "\n".join(f"{item['quantity']} x {item['name']}" for item in cart["items"])
+def open_message(account: str, chat: str, message_id: str, kind: str) -> str:
+    part = "transcript" if kind == "voice" else "order"
+    content = json.loads(whatsapp(account, f"GET /messages/{quote(message_id, safe='')}/{part}?chat={chat}", seconds=15))
+    if kind == "voice":
+        return str(content["text"]) or "[Silence]"
+    return "\n".join(f"{item['quantity']} x {item['name']}" for item in content["items"])
 
 
 def show(account: str, burst: Object, state: str) -> None:
@@ -174,7 +201,7 @@ def whatsapp(
     """Call the gateway, and retry for long enough to outlast a failover."""
     method, path = route.split()
     headers = {"X-Cliente-Id": account, "X-API-Key": env.get("GATEWAY_KEY", ""), "Idempotency-Key": key, "Prefer": "wait=20"}
-    data = json.dumps(body).encode() if body else None
+    data = json.dumps(body).encode() if body is not None else None
     request = Request(urljoin(env["GATEWAY_URL"], path), data, {name: value for name, value in headers.items() if value}, method=method)
 
     deadline = time.monotonic() + seconds
@@ -188,7 +215,8 @@ def whatsapp(
                 return details
             if any(code in details for code in (b"BOT_PAUSED", b"RECIPIENT_OPTED_OUT", b"ACCOUNT_SUSPENDED")):
                 raise NoReplyNeeded from error
-            if error.code not in (429, 502, 503, 504):
+            is_daily_limit = error.code == 429 and "/transcript?" in path
+            if is_daily_limit or error.code not in (429, 502, 503, 504):
                 raise RuntimeError(details) from error
         except (OSError, HTTPException) as error:
             print("The gateway is unreachable:", error)
@@ -198,21 +226,19 @@ def whatsapp(
     raise Unavailable(route)
 
 
-def model(path: str, body: bytes, content_type: str, seconds: int) -> Any:
+def model(turns: list[dict[str, str]]) -> Any:
+    body = json.dumps({"model": env["CHAT_MODEL"], "messages": turns}).encode()
+
     # Groq rejects urllib's own User-Agent.
-    headers = {"Authorization": "Bearer " + env.get("MODEL_KEY", ""), "Content-Type": content_type, "User-Agent": "shop-bot"}
+    headers = {"Authorization": "Bearer " + env.get("MODEL_KEY", ""), "Content-Type": "application/json", "User-Agent": "shop-bot"}
     try:
-        with urlopen(Request(env["MODEL_URL"] + path, body, headers), timeout=seconds) as response:
-            result = json.load(response)
+        with urlopen(Request(env["MODEL_URL"] + "/chat/completions", body, headers), timeout=40) as response:
+            return json.load(response)["choices"][0]["message"]["content"]
     except HTTPError as error:
         kind = Unavailable if error.code == 429 or error.code >= 500 else RuntimeError
         raise kind(error.code, error.read()) from error
     except (OSError, HTTPException) as error:
         raise Unavailable(error) from error
-
-    if result.get("error"):  # whisper.cpp reports errors with status 200.
-        raise RuntimeError(result["error"])
-    return result
 
 
 class Webhook(BaseHTTPRequestHandler):
@@ -232,8 +258,10 @@ class Webhook(BaseHTTPRequestHandler):
         try:
             if event["event"] == "message.burst":
                 answer(event)
-            elif event["event"] == "message.edited":
-                answer_edit(event)
+            elif event["event"] in ("message.edited", "message.reaction"):
+                answer_change(event)
+            elif event["event"] == "chat.needs_person" and event["payload"]["reason"] == "turn_limit":
+                whatsapp(str(event["cliente_id"]), "POST /send", {"to": event["payload"]["chat"], "message": FALLBACK}, key=event["id"])
         except NoReplyNeeded:
             pass
         except Unavailable as error:

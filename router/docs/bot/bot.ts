@@ -9,27 +9,36 @@ type Message = {
   chat: string
   timestamp: string
   type?: string
+  from: string
   from_me: boolean
+  name?: string | null
+  is_group: boolean
   origin?: string
   display_text: string
-  media: { url: string | null } | null
+  reactions?: { from: string; from_me: boolean; emoji: string; timestamp: string }[]
   revoked?: object | null
   view_once?: boolean
   history?: boolean
   bot_paused_until?: string
 }
-type Burst = { chat: string; messages: Message[] }
-type BurstEvent = { id: string; event: 'message.burst'; cliente_id: number; payload: Burst }
-type EditEvent = { id: string; event: 'message.edited'; cliente_id: number; payload: Message & { refers_to: { id: string } } }
-type Completion = { choices: { message: { content: string | null } }[] }
+type Burst = { chat: string; is_group: boolean; messages: Message[] }
+type Envelope<Name, Payload> = { id: string; event: Name; timestamp: string; cliente_id: number; payload: Payload }
+type BurstEvent = Envelope<'message.burst', Burst>
+type ChangeEvent = Envelope<'message.edited' | 'message.reaction', Message & { refers_to?: { id: string } }>
+type PersonEvent = Envelope<'chat.needs_person', { chat: string; reason: string }>
+type Content = string | { type: string; text?: string }[]
 type CallOptions = { body?: object; key?: string; seconds?: number; beforeRetry?: () => Promise<unknown> }
 
 const env = process.env
 const handover = '[PERSON]'
+const silence = '[NOTHING]'
 const prompt = `You answer the customers of a small shop on WhatsApp. Be brief, and reply once to the conversation as it stands.
 Lines in brackets describe what isn't text. You can't see photos or files, so don't guess what they show.
+In a group, answer only the last message, which is addressed to you.
+If nothing needs to be said, such as after thanks, write only ${silence}.
 If the customer wants a person, or you can't help, say that a colleague will answer, and end with ${handover}.`
 const fallback = 'A colleague will answer you soon.'
+const patience = Number(env.BOT_PATIENCE ?? 120) // How many seconds a customer waits for a model that is down.
 
 /** The burst is finished without a reply. */
 class NoReplyNeeded extends Error {}
@@ -37,7 +46,7 @@ class NoReplyNeeded extends Error {}
 /** A service is down, so the burst has to wait. */
 class Unavailable extends Error {}
 
-async function answer({ id, cliente_id: account, payload: burst }: BurstEvent): Promise<void> {
+async function answer({ id, timestamp, cliente_id: account, payload: burst }: BurstEvent): Promise<void> {
   await show(account, burst, 'paused') // This shows nothing, but fails if the bot may not reply.
 
   // The customer may write, edit or delete while the model is writing.
@@ -46,25 +55,35 @@ async function answer({ id, cliente_id: account, payload: burst }: BurstEvent): 
   let text: string
   do {
     seen = messages
-    text = (await compose(account, burst, seen)) || handover
+    text = (await compose(account, burst, timestamp, seen)) || handover
     messages = await readChat(account, burst)
-  } while (customersWords(messages) !== customersWords(seen))
+  } while (customersWords(burst, messages) !== customersWords(burst, seen))
 
-  const body = { to: burst.chat, message: text.replaceAll(handover, '').trim() || fallback, markdown: true, unless_bot_paused: true }
-  await whatsapp(account, 'POST /send', { body, key: id, beforeRetry: () => readChat(account, burst) })
+  if (text !== silence) {
+    const message = text.replaceAll(handover, '').replaceAll(silence, '').trim() || fallback
+    const body = { to: burst.chat, message, markdown: true, unless_bot_paused: true }
+    await whatsapp(account, 'POST /send', { body, key: id, beforeRetry: () => readChat(account, burst) })
+  }
   if (text.includes(handover)) {
     await whatsapp(account, `PUT /chats/${burst.chat}/bot-pause`, { body: { minutes: 60, needs_person: true } })
   }
+  await whatsapp(account, `POST /chats/${burst.chat}/read`, { body: {} })
 }
 
-/** Answers again if the customer has edited a message after the bot's last reply. A burst covers any other edit. */
-async function answerEdit({ id, cliente_id, payload: edit }: EditEvent): Promise<void> {
-  const latest = await latestMessages(cliente_id, edit.chat)
-  const at = latest.findIndex(m => m.id === edit.refers_to.id)
-  if (edit.from_me || at < 0 || latest[0].origin !== 'api' || latest[0].timestamp >= edit.timestamp) return
+/** Answers an edit that no reply has followed, or a reaction to the shop's last reply. */
+async function answerChange(event: ChangeEvent): Promise<void> {
+  const change = event.payload
+  const isReaction = event.event === 'message.reaction'
+  const latest = await latestMessages(event.cliente_id, change.chat)
+  const target = latest.find(m => m.id === change.refers_to?.id)
+  if (change.from_me || !target || target.from_me !== isReaction) return
 
-  const messages = latest.slice(0, at + 1).filter(m => !m.from_me).reverse()
-  await answer({ id, event: 'message.burst', cliente_id, payload: { chat: edit.chat, messages } })
+  const later = until(latest, m => m === target).reverse()
+  const replies = later.filter(m => m.from_me && m.origin !== 'outbox' && m.origin !== 'automatic')
+  if (replies.some(m => isReaction || m.timestamp >= change.timestamp)) return
+
+  const between = later.filter(m => m.from === change.from && m.timestamp < change.timestamp)
+  await answer({ ...event, event: 'message.burst', payload: { ...change, messages: [target, ...between] } })
 }
 
 async function latestMessages(account: number, chat: string): Promise<Message[]> {
@@ -75,12 +94,18 @@ async function latestMessages(account: number, chat: string): Promise<Message[]>
 async function readChat(account: number, burst: Burst): Promise<Message[]> {
   const latest = await latestMessages(account, burst.chat)
   const isMember = (m: Message) => burst.messages.some(member => member.id === m.id)
-  if (until(latest, isMember).some(getsOwnReply)) throw new NoReplyNeeded()
+  if (!burst.is_group && until(latest, isMember).some(getsOwnReply)) throw new NoReplyNeeded()
 
   const members = burst.messages.map(member => latest.find(m => m.id === member.id) ?? member)
-  const messages = [...latest.filter(m => !isMember(m)).reverse(), ...members]
-  if (until([...messages].reverse(), m => m.from_me).every(m => m.revoked)) throw new NoReplyNeeded()
+  const messages = [...latest.filter(m => !isMember(m)).reverse(), ...members].flatMap(withReactions)
+  if (until([...addressed(burst, messages)].reverse(), m => m.from_me).every(m => m.revoked)) throw new NoReplyNeeded()
   return messages
+}
+
+/** Returns a message and, if it is the shop's, the customers' reactions in the form of messages. */
+function withReactions(m: Message): Message[] {
+  const reactions = (m.reactions ?? []).filter(r => m.from_me && !r.from_me)
+  return [m, ...reactions.map(r => ({ ...r, id: m.id, chat: m.chat, is_group: m.is_group, display_text: `[Reaction: ${r.emoji}]` }))]
 }
 
 /** Reports whether a later burst will answer the message. One without a type couldn't be decrypted. */
@@ -88,8 +113,13 @@ function getsOwnReply(m: Message): boolean {
   return Boolean(m.type) && !(m.from_me || m.history || m.bot_paused_until || m.revoked)
 }
 
-function customersWords(messages: Message[]): string {
-  return messages.filter(m => !m.from_me).map(m => m.display_text).join('\n')
+/** Leaves out a group's other messages, which must not delay the reply. */
+function addressed(burst: Burst, messages: Message[]): Message[] {
+  return burst.is_group ? messages.slice(-burst.messages.length) : messages
+}
+
+function customersWords(burst: Burst, messages: Message[]): string {
+  return addressed(burst, messages).filter(m => !m.from_me).map(m => m.display_text).join('\n')
 }
 
 function until(messages: Message[], isEnd: (m: Message) => boolean): Message[] {
@@ -98,9 +128,14 @@ function until(messages: Message[], isEnd: (m: Message) => boolean): Message[] {
 }
 
 /** Asks the model. Shows "typing…" only if it is at work on a fresh message, and not at each retry in an outage. */
-async function compose(account: number, burst: Burst, messages: Message[]): Promise<string> {
-  const age = Date.now() - Date.parse(messages[messages.length - 1].timestamp)
-  const work = complete(account, messages)
+async function compose(account: number, burst: Burst, timestamp: string, messages: Message[]): Promise<string> {
+  const age = Date.now() - Date.parse(timestamp)
+  const work = complete(account, messages).catch(error => {
+    if (error instanceof Unavailable && age < patience * 1000) throw error
+    console.error('The model has failed:', error)
+    return handover
+  })
+
   if (age < 10_000 && (await Promise.race([work, sleep(1000, null)])) === null) {
     await show(account, burst, 'typing')
     await Promise.allSettled([work])
@@ -111,22 +146,29 @@ async function compose(account: number, burst: Burst, messages: Message[]): Prom
 
 async function complete(account: number, messages: Message[]): Promise<string> {
   // Some chat templates require that the turns alternate, and begin with the user's.
-  const turns = [{ role: 'system', content: prompt }]
+  const turns = [{ role: 'system', content: `${prompt}\nIt is now ${new Date()}.` }]
   if (messages[0].from_me) turns.push({ role: 'user', content: '[No earlier messages]' })
 
   for (const message of messages) {
     const role = message.from_me ? 'assistant' : 'user'
-    const content = await describe(account, message)
+    const speaker = message.is_group && role === 'user' ? `[From ${message.name || 'a member'}, ${message.from.split('@')[0]}]\n` : ''
+    const content = speaker + await describe(account, message)
     const last = turns[turns.length - 1]
     if (last.role === role) last.content += '\n' + content
     else turns.push({ role, content })
   }
 
-  const request = new Blob([JSON.stringify({ model: env.CHAT_MODEL, messages: turns })], { type: 'application/json' })
-  const { choices } = await model<Completion>('/chat/completions', request, 40)
+  return onlyAnswer((await model(turns)) ?? '')
+}
 
-  // Some models think aloud before they reply, or emphasize the marker.
-  return (choices[0].message.content ?? '').replace(/^.*<\/think>/s, '').trim().replace(/[*_`]*\[PERSON][*_`]*/g, handover)
+/** Removes a model's reasoning, which may lack either of its tags, and any emphasis around a marker. */
+function onlyAnswer(content: Content): string {
+  const text = typeof content === 'string' ? content : content.filter(part => part.type === 'text').map(part => part.text).join('')
+  return text
+    .replace(/<(think|thinking|thought)>.*?(<\/\1>|$)/gis, '')
+    .replace(/^.*<\/(think|thinking|thought)>/is, '')
+    .replace(/[*_`]*(\[(PERSON|NOTHING)])[*_`.]*/g, '$1')
+    .trim()
 }
 
 /** Holds recent transcripts and carts, which each later turn needs again. */
@@ -134,34 +176,26 @@ const cache = new Map<string, string>()
 
 /** Returns a message's display_text, with the words of a voice note or the items of a cart. */
 async function describe(account: number, m: Message): Promise<string> {
-  const voice = m.type === 'voice' && m.media?.url
-  if (m.revoked || m.view_once || !(voice || m.type === 'order')) return m.display_text
+  if (m.revoked || m.view_once || !(m.type === 'voice' || m.type === 'order')) return m.display_text
 
   try {
     const key = [account, m.chat, m.id].join()
-    const content = cache.get(key) ?? (await (voice ? transcribe(account, voice) : listCart(account, m)))
+    const content = cache.get(key) ?? (await openMessage(account, m))
     if (cache.size >= 1000) cache.clear()
     cache.set(key, content)
     return `${m.display_text}\n${content}`
   } catch (error) {
-    // One bad file must not block its chat. In an outage, the completion fails too.
+    // One bad file must not block its chat.
     console.error("A message can't be opened:", error)
     return `${m.display_text}\n[It can't be opened. Ask for it as text.]`
   }
 }
 
-async function transcribe(account: number, url: string): Promise<string> {
-  const form = new FormData()
-  form.set('model', env.VOICE_MODEL ?? '')
-  form.set('file', await whatsapp(account, `GET ${url}`, { seconds: 15 }), 'voice.ogg')
-
-  const { text } = await model<{ text: string }>('/audio/transcriptions', form, 15)
-  return text.replaceAll('[BLANK_AUDIO]', '').trim() || '[Silence]'
-}
-
-async function listCart(account: number, m: Message): Promise<string> {
-  const cart = await whatsapp(account, `GET /messages/${encodeURIComponent(m.id)}/order?chat=${m.chat}`, { seconds: 15 })
-  const items: { name: string; quantity: number }[] = JSON.parse(await cart.text()).items
+async function openMessage(account: number, m: Message): Promise<string> {
+  const part = m.type === 'voice' ? 'transcript' : 'order'
+  const content = await whatsapp(account, `GET /messages/${encodeURIComponent(m.id)}/${part}?chat=${m.chat}`, { seconds: 15 })
+  const { text, items }: { text: string; items: { name: string; quantity: number }[] } = JSON.parse(await content.text())
+  if (m.type === 'voice') return text || '[Silence]'
   return items.map(item => `${item.quantity} x ${item.name}`).join('\n')
 }
 
@@ -179,6 +213,7 @@ async function whatsapp(account: number, route: string, { body, key = '', second
   for (const deadline = Date.now() + seconds * 1000; Date.now() < deadline; await sleep(1000).then(beforeRetry)) {
     const response = await fetch(new URL(path, env.GATEWAY_URL), request).catch(error => console.error(error))
     const content = await response?.blob().catch(error => console.error(error))
+    if (response?.status === 429 && path.includes('/transcript?')) throw new Error('The daily limit on transcription is reached')
     if (!response || !content || [429, 502, 503, 504].includes(response.status)) continue
     if (response.ok) return content
 
@@ -189,16 +224,17 @@ async function whatsapp(account: number, route: string, { body, key = '', second
   throw new Unavailable(route)
 }
 
-async function model<Result>(path: string, body: Blob | FormData, seconds: number): Promise<Result> {
+async function model(turns: object[]): Promise<Content | null> {
   const unreachable = (cause: unknown) => Promise.reject(new Unavailable('The model is unreachable', { cause }))
-  const headers = { Authorization: `Bearer ${env.MODEL_KEY ?? ''}` }
-  const signal = AbortSignal.timeout(seconds * 1000)
-  const response = await fetch(env.MODEL_URL + path, { method: 'POST', headers, body, signal }).catch(unreachable)
+  const headers = { Authorization: `Bearer ${env.MODEL_KEY ?? ''}`, 'Content-Type': 'application/json' }
+  const body = JSON.stringify({ model: env.CHAT_MODEL, messages: turns })
+  const signal = AbortSignal.timeout(40_000)
+  const response = await fetch(env.MODEL_URL + '/chat/completions', { method: 'POST', headers, body, signal }).catch(unreachable)
   const text = await response.text().catch(unreachable)
   if (response.status === 429 || response.status >= 500) throw new Unavailable(`${response.status} ${text}`)
 
-  if (!response.ok || JSON.parse(text).error) throw new Error(text) // whisper.cpp reports errors with status 200.
-  return JSON.parse(text)
+  if (!response.ok) throw new Error(text)
+  return JSON.parse(text).choices[0].message.content
 }
 
 const secret = env.BOT_SECRET
@@ -213,10 +249,13 @@ createServer(async (request, response) => {
       return response.writeHead(401).end("BOT_SECRET is not this webhook's secret")
     }
 
-    const event: BurstEvent | EditEvent | { event: 'message' } = JSON.parse(body.toString())
+    const event: BurstEvent | ChangeEvent | PersonEvent | { event: 'message' } = JSON.parse(body.toString())
     if (event.event === 'message') return response.writeHead(400).end('The webhook needs the field burst')
     if (event.event === 'message.burst') await answer(event)
-    if (event.event === 'message.edited') await answerEdit(event)
+    if (event.event === 'message.edited' || event.event === 'message.reaction') await answerChange(event)
+    if (event.event === 'chat.needs_person' && event.payload.reason === 'turn_limit') {
+      await whatsapp(event.cliente_id, 'POST /send', { body: { to: event.payload.chat, message: fallback }, key: event.id })
+    }
     response.writeHead(204).end()
   } catch (error) {
     if (error instanceof NoReplyNeeded) return response.writeHead(204).end()
