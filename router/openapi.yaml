@@ -7236,6 +7236,24 @@ components:
       properties:
         bot_paused_until: {type: string, format: date-time}
         needs_person_since: {type: string, format: date-time, description: Present only while the chat needs a person.}
+    S3Access:
+      type: object
+      description: The access key of a webhook with the `s3` format, without its secret.
+      required: [key_id]
+      properties:
+        key_id: {type: string, description: The ID of the access key.}
+        region: {type: string, description: Absent if it is the default.}
+    S3Settings:
+      type: [object, "null"]
+      description: >-
+        For the `s3` format only, which copies files to the bucket at `url` and also needs the `read` scope. The node writes a test object
+        before it responds. A new webhook needs `key_id` and `secret`, and a change of `url` or `headers` needs `secret` again. The first
+        use prevents a rollback to release 1.0.
+      additionalProperties: false
+      properties:
+        key_id: {type: [string, "null"], description: The ID of an access key that may write objects., maxLength: 256}
+        secret: {type: [string, "null"], description: The key's secret. It is never returned., maxLength: 256}
+        region: {type: [string, "null"], description: "The default is the region in an Amazon URL, or else `us-east-1`.", maxLength: 64}
     ChatwootEvent: {type: object, description: An event in Chatwoot's format.}
     ChatwootReceipt:
       type: object
@@ -8237,8 +8255,8 @@ components:
           enum: [standard, github, none, null]
         format:
           type: [string, "null"]
-          description: "The format of the requests: `event` (the default), `cloud` for Meta's Cloud API, `chatwoot`, or the legacy `hub`."
-          enum: [event, hub, cloud, chatwoot, null]
+          description: "The request format: `event` (the default), `cloud` (Meta's Cloud API), `chatwoot`, `s3`, or the legacy `hub`."
+          enum: [event, hub, cloud, chatwoot, s3, null]
         verify_token: {$ref: "#/components/schemas/VerifyToken"}
         secret: {$ref: "#/components/schemas/AppSecret"}
         media: {type: [string, "null"], description: "How events refer to files. `link` is the only option.", enum: [link, null]}
@@ -8246,13 +8264,14 @@ components:
         max_attempts: {$ref: "#/components/schemas/WebhookMaxAttempts"}
         user_id_in_from: {$ref: "#/components/schemas/UserIDInFrom"}
         chatwoot: {$ref: "#/components/schemas/ChatwootSettings"}
+        s3: {$ref: "#/components/schemas/S3Settings"}
         burst: {$ref: "#/components/schemas/WebhookBurst"}
         unless_bot_paused: {type: [boolean, "null"], description: Whether to skip what people write in chats where the bot is paused.}
         groups: {$ref: "#/components/schemas/WebhookGroups"}
         history:
           type: [boolean, "null"]
           description: >-
-            `false` skips imported messages. `true` delivers all of them, and needs the format `event` without `burst`. The default, `null`,
+            `false` skips imported messages. `true` delivers all, and needs the format `event` or `s3` without `burst`. The default, `null`,
             skips those of a full import.
         enabled: {type: [boolean, "null"]}
         paused: {type: [boolean, "null"]}
@@ -8452,7 +8471,7 @@ components:
             - `BOT_PAUSED` (409): The request has `unless_bot_paused`, and the chat is paused or has reached `bot_turns_per_hour`
             - `ACCOUNT_STORAGE_FULL` (429): The account's undelivered events and queued items have reached `--account-storage`
             - `INVALID_WEBHOOK` (400): A webhook field has an invalid value
-            - `WEBHOOK_NOT_VERIFIED` (400): The endpoint didn't echo the challenge for a new `verify_token`; `message` has its response
+            - `WEBHOOK_NOT_VERIFIED` (400): The endpoint failed the challenge for `verify_token`, or a bucket its test; see `message`
             - `WEBHOOK_NOT_FOUND` (404): The webhook doesn't exist for this key and account
             - `KEY_EXISTS` (409): An API key with this name already exists
             - `ALREADY_EXPIRED` (409): `expires_at` is in the past
@@ -10018,8 +10037,8 @@ components:
           enum: [standard, github, none, null]
         format:
           type: [string, "null"]
-          description: The format of the request body. It can't be changed to or from `cloud` or `chatwoot`.
-          enum: [event, hub, chatwoot, null]
+          description: The format of the request body. It can't be changed to or from `cloud`, `chatwoot` or `s3`.
+          enum: [event, hub, chatwoot, s3, null]
         verify_token: {$ref: "#/components/schemas/VerifyToken"}
         secret: {$ref: "#/components/schemas/AppSecret"}
         media: {type: [string, "null"], description: "How events refer to files. `link` is the only option.", enum: [link, null]}
@@ -10027,13 +10046,14 @@ components:
         max_attempts: {$ref: "#/components/schemas/WebhookMaxAttempts"}
         user_id_in_from: {$ref: "#/components/schemas/UserIDInFrom"}
         chatwoot: {$ref: "#/components/schemas/ChatwootSettings"}
+        s3: {$ref: "#/components/schemas/S3Settings"}
         burst: {$ref: "#/components/schemas/WebhookBurst"}
         unless_bot_paused: {type: [boolean, "null"], description: Whether to skip what people write in chats where the bot is paused.}
         groups: {$ref: "#/components/schemas/WebhookGroups"}
         history:
           type: [boolean, "null"]
           description: >-
-            `false` skips imported messages. `true` delivers all of them, and needs the format `event` without `burst`. The default, `null`,
+            `false` skips imported messages. `true` delivers all, and needs the format `event` or `s3` without `burst`. The default, `null`,
             skips those of a full import.
         enabled: {type: [boolean, "null"]}
         paused: {type: [boolean, "null"]}
@@ -10080,20 +10100,21 @@ components:
           enum: [standard, github, none]
         format:
           type: string
-          description: "The format of the requests: `event` (the default), `cloud` for Meta's Cloud API, `chatwoot`, or the legacy `hub`."
-          enum: [event, hub, cloud, chatwoot]
+          description: "The request format: `event` (the default), `cloud` (Meta's Cloud API), `chatwoot`, `s3`, or the legacy `hub`."
+          enum: [event, hub, cloud, chatwoot, s3]
         media: {type: string, description: "How events refer to files. `link` is the only option.", enum: [link]}
         timeout_seconds: {$ref: "#/components/schemas/WebhookTimeout"}
         max_attempts: {$ref: "#/components/schemas/WebhookMaxAttempts"}
         user_id_in_from: {$ref: "#/components/schemas/UserIDInFrom"}
         chatwoot: {$ref: "#/components/schemas/ChatwootInbox"}
+        s3: {$ref: "#/components/schemas/S3Access"}
         burst: {$ref: "#/components/schemas/WebhookBurst"}
         unless_bot_paused: {type: [boolean, "null"], description: Whether to skip what people write in chats where the bot is paused.}
         groups: {$ref: "#/components/schemas/WebhookGroups"}
         history:
           type: [boolean, "null"]
           description: >-
-            `false` skips imported messages. `true` delivers all of them, and needs the format `event` without `burst`. The default, `null`,
+            `false` skips imported messages. `true` delivers all, and needs the format `event` or `s3` without `burst`. The default, `null`,
             skips those of a full import.
         enabled: {type: boolean}
         paused: {type: boolean}

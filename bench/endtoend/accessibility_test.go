@@ -137,6 +137,9 @@ var accessibleViews = []accessibleView{
 		act: func(b browser) {
 			b.run(chromedp.Click(`//tr[.//*[@class="webhooks-failed"]]/td[@class="actions"]//button`), chromedp.WaitVisible("#attempts li"))
 		}},
+	{name: "connecting a bucket", fragment: "#/accounts/51/webhooks", visible: "#add-bucket", act: func(b browser) {
+		b.run(chromedp.Click("#add-bucket"), chromedp.WaitVisible("#bucket-form"))
+	}},
 	{name: "connecting Chatwoot", fragment: "#/accounts/51/webhooks", visible: "#add-chatwoot", act: func(b browser) {
 		b.run(chromedp.Click("#add-chatwoot"), chromedp.WaitVisible("#chatwoot-form"))
 	}},

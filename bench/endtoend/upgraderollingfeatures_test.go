@@ -20,6 +20,7 @@ var rollingFeatures = []func(*rollingFixture) (check func(*cluster.Node)){
 	(*rollingFixture).keyChangesAreRefused,  // refused
 	(*rollingFixture).versionsAreShown,      // harmless
 	(*rollingFixture).plansAreRefused,       // refused
+	(*rollingFixture).bucketsAreRefused,     // refused
 	(*rollingFixture).usageIsCounted,        // harmless
 
 	(*rollingFixture).pollsWithAddedOptionsAreRead, // harmless

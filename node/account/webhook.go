@@ -21,7 +21,7 @@ type Webhook struct {
 	Headers  map[string]string `json:"headers"`  // sent with each request
 	Metadata map[string]string `json:"metadata"` // included in each event
 	Ignore   []string          `json:"ignore"`   // chats, or chat suffixes such as "@g.us"
-	// Signature is standard, github or none; Format is event, hub, cloud or chatwoot; Media is link or base64.
+	// Signature is standard, github or none; Format is one of Formats; Media is link or base64.
 	Signature string `json:"signature"`
 	Format    string `json:"format"`
 	Media     string `json:"media"`
@@ -48,6 +48,7 @@ type Webhook struct {
 	History         *bool    `json:"history,omitempty"`           // deliver all imported messages, or none; nil: all but a full import
 	Groups          string   `json:"groups,omitempty"`            // "addressed" skips the group messages that neither mention nor quote the account
 	Chatwoot        Chatwoot `json:"chatwoot,omitzero"`           // for FormatChatwoot
+	S3              S3       `json:"s3,omitzero"`                 // for FormatS3
 
 	// The fields below describe the deliveries, and aren't part of the configuration.
 	FailingSince time.Time `json:"-"` // zero if the endpoint accepted the last event

@@ -282,7 +282,7 @@ var (
 var (
 	InvalidWebhook    = add("INVALID_WEBHOOK", 400, "", "A webhook field has an invalid value")
 	WebhookUnverified = add("WEBHOOK_NOT_VERIFIED", 400, "",
-		"The endpoint didn't echo the challenge for a new `verify_token`; `message` has its response")
+		"The endpoint failed the challenge for `verify_token`, or a bucket its test; see `message`")
 	WebhookNotFound = add("WEBHOOK_NOT_FOUND", 404, "Webhook not found; list webhooks with GET /webhooks",
 		"The webhook doesn't exist for this key and account")
 	KeyExists = add("KEY_EXISTS", 409,

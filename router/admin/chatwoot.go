@@ -53,9 +53,11 @@ func chatwootBodyOf(c *account.Chatwoot) chatwootBody {
 const badSignature = "Agents can't send, because Chatwoot's signatures don't match. If the inbox's secret was reset, save the bridge " +
 	`again in the console, or with {"chatwoot":{}}. Otherwise, compare the clocks`
 
-// checkBridgeScopes rejects a key that could send or read messages through a bridge, but not directly.
-func (q *WebhookRequest) checkBridgeScopes(w *account.Webhook) error {
+// checkFormatScopes rejects a key that could send or read messages through a bridge or a bucket, but not directly.
+func (q *WebhookRequest) checkFormatScopes(w *account.Webhook) error {
 	switch {
+	case w.Format == account.FormatS3 && !q.HasScope(keys.Read):
+		return scopeError{keys.Read, "copying files to a bucket"}
 	case w.Format != account.FormatChatwoot:
 	case !q.HasScope(keys.Send):
 		return scopeError{keys.Send, "a Chatwoot bridge"}

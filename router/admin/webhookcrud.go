@@ -41,6 +41,7 @@ type webhookBody struct {
 	UnlessBotPaused bool          `json:"unless_bot_paused,omitempty"`
 	History         *bool         `json:"history,omitempty"`
 	Chatwoot        chatwootBody  `json:"chatwoot,omitzero"`
+	S3              account.S3    `json:"s3,omitzero"` // without the secret
 	webhookHealth
 	Secret string `json:"secret,omitempty"` // only on creation and rotation
 }
@@ -53,6 +54,7 @@ func webhookBodyOf(w *account.Webhook) webhookBody {
 		Burst: w.Burst, UnlessBotPaused: w.UnlessBotPaused, Chatwoot: chatwootBodyOf(&w.Chatwoot),
 		History: w.History, Groups: w.Groups,
 	}
+	b.S3 = account.S3{KeyID: w.S3.KeyID, Region: w.S3.Region}
 	if w.Cliente != 0 {
 		b.Cliente = &w.Cliente
 	}
@@ -85,11 +87,10 @@ func (q *WebhookRequest) Create(ctx context.Context) (resp call.Response, err er
 		w = newCallback(q.Cliente)
 	}
 	p.apply(&w)
-	isBridge := w.Format == account.FormatChatwoot
-	if err := q.checkBridgeScopes(&w); err != nil {
+	if err := q.checkFormatScopes(&w); err != nil {
 		return resp, err
 	}
-	if isBridge && p.Ignore == nil {
+	if w.Format == account.FormatChatwoot && p.Ignore == nil {
 		w.Ignore = []string{address.GroupSuffix}
 	}
 
@@ -97,7 +98,7 @@ func (q *WebhookRequest) Create(ctx context.Context) (resp call.Response, err er
 		return resp, err
 	}
 	b := webhookBodyOf(&w)
-	if !isBridge {
+	if w.HasSigningSecret() {
 		b.Secret = w.Secret
 	}
 	resp = call.JSON(http.StatusCreated, b)
@@ -170,7 +171,7 @@ func (q *WebhookRequest) change(ctx context.Context, p *webhookParams) (resp cal
 		w, err := q.webhooks.Get(ctx, q.Cliente, q.id)
 		if err == nil {
 			p.applyChatwoot(&w, w.URL)
-			err = q.checkBridgeScopes(&w)
+			err = q.checkFormatScopes(&w)
 		}
 		if err != nil {
 			return resp, err

@@ -48,6 +48,9 @@ type webhookParams struct {
 	RawChatwoot json.RawMessage `json:"chatwoot"`
 	chatwoot    *chatwootParams // RawChatwoot, decoded
 
+	RawS3 json.RawMessage `json:"s3"`
+	s3    s3Params        // RawS3, decoded
+
 	grant *keys.Grant // the caller's
 }
 
@@ -82,6 +85,8 @@ func parseBurst(raw json.RawMessage) (*account.Burst, error) {
 
 // apply copies the fields that are set to w.
 func (p *webhookParams) apply(w *account.Webhook) {
+	p.applyS3(w)
+
 	oldURL := w.URL
 	for _, text := range []struct {
 		to   *string
@@ -165,6 +170,9 @@ func (q *WebhookRequest) params() (*webhookParams, error) {
 		return nil, err
 	}
 	if p.chatwoot, err = parseChatwoot(p.RawChatwoot); err != nil {
+		return nil, err
+	}
+	if p.s3, err = parseS3(p.RawS3); err != nil {
 		return nil, err
 	}
 	return p, q.checkEventScopes(p.Events)

@@ -57,8 +57,11 @@ func validateCloud(w, old *account.Webhook) error {
 }
 
 // verify makes the endpoint echo a challenge if the webhook has a verify token and either the token or the URL is new.
-// If the endpoint fails, the error wraps account.ErrUnverified.
+// A bucket must accept an object instead. If the endpoint fails, the error wraps account.ErrUnverified.
 func (s *Service) verify(ctx context.Context, w, old *account.Webhook) error {
+	if w.Format == account.FormatS3 {
+		return s.verifyBucket(ctx, w, old)
+	}
 	if w.VerifyToken == "" || w.VerifyToken == old.VerifyToken && w.URL == old.URL {
 		return nil
 	}

@@ -30,6 +30,7 @@ type Config struct {
 	BotPauses  BotPauses
 	Messages   Messages
 	Bridge     Bridge
+	Files      Files
 	Suspended  func() bool // reports whether test calls are forbidden too; may be nil
 	Registry   *Registry
 	Transport  http.RoundTripper // usually from NewTransport, with half of MaxConns
@@ -45,6 +46,7 @@ type Dispatcher struct {
 	botPauses  BotPauses
 	messages   Messages
 	bridge     Bridge
+	files      Files
 	suspended  func() bool
 	registry   *Registry
 	transport  http.RoundTripper
@@ -84,7 +86,7 @@ func New(cfg Config) *Dispatcher {
 		queues: make(map[*AccountQueue]struct{}), endpoints: make(map[laneKey]*endpoint), failing: make(map[string]failure),
 		urlPools: make(map[urlKey]*urlPool), hooks: newHookIndex(), unsaved: newUnsavedState(), botPauses: cfg.BotPauses,
 		messages: cfg.Messages, held: make(map[string]account.HeldAccounts),
-		bridge: cfg.Bridge, suspended: cfg.Suspended, latestHealth: make(map[string]failure),
+		bridge: cfg.Bridge, files: cfg.Files, suspended: cfg.Suspended, latestHealth: make(map[string]failure),
 	}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
 	d.metrics = newMetrics(cfg.Metrics, d)

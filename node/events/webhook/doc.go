@@ -23,7 +23,7 @@
 //
 // A delivery holds events that the cursor has passed. It is stored in the same commit as that cursor, so the account's next owner continues
 // it. Besides failed events, the logLane hands over those whose calls are slow: a bot's messages, which are joined into bursts (burst.go),
-// and files for Chatwoot. Such a delivery has a chat. It waits for the earlier deliveries of that chat, and for no others.
+// and files for Chatwoot or a bucket. Such a delivery has a chat. It waits for the earlier deliveries of that chat, and for no others.
 //
 //	collecting ─┐
 //	waiting ────┴─► sending ─► done

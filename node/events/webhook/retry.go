@@ -51,7 +51,7 @@ func (p policy) afterFailure(d delivery, res result, now time.Time) delivery {
 	d = p.count(d, res, now)
 
 	isBlameOver := !d.blamed.IsZero() && !d.earliest().Before(d.blamed.Add(p.Defer))
-	if d.Attempts >= p.maxAttempts || !now.Before(p.expires(&d)) || isBlameOver {
+	if res.isFinal || d.Attempts >= p.maxAttempts || !now.Before(p.expires(&d)) || isBlameOver {
 		d.State = account.DeliveryDead
 		return d
 	}

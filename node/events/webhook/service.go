@@ -139,8 +139,8 @@ func (s *Service) Rotate(ctx context.Context, c ownership.Cliente, id string) (a
 	if err != nil {
 		return old, err
 	}
-	if old.Format == account.FormatChatwoot {
-		return old, invalid("format chatwoot has no signing secret")
+	if !old.HasSigningSecret() {
+		return old, invalid("format %s has no signing secret", old.Format)
 	}
 	secret := newSecret()
 	w, err := s.Registry.Change(ctx, id, func(w *account.Webhook) error {

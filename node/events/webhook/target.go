@@ -20,7 +20,7 @@ type target interface {
 	wants(h *hook, e *account.Event) bool
 	// deliver makes one call.
 	deliver(ctx context.Context, d *Dispatcher, r request) result
-	// test makes a call that has no effect. r has an event without content, and phone is the account's number or "".
+	// test makes a harmless call. r has an event without content, and phone is the account's number or "".
 	test(ctx context.Context, d *Dispatcher, r request, phone string) result
 	// keepsOrder reports whether the receiver shows events as they arrive. No event then overtakes another in its chat while the receiver is
 	// unavailable.
@@ -44,6 +44,8 @@ func (h *hook) target() target {
 		return cloudTarget
 	case account.FormatChatwoot:
 		return chatwootTarget{}
+	case account.FormatS3:
+		return s3Target{}
 	}
 	return eventTarget
 }
@@ -67,6 +69,7 @@ type result struct {
 	retryAfter    time.Duration // the pause that the endpoint asks for; 0: none
 	pausesAccount bool          // that pause applies to all of the account's events, although the call was rejected
 	onlyThisChat  bool          // the receiver is unavailable to this event's chat, but works for others
+	isFinal       bool          // a retry would fail too
 
 	attempt *account.WebhookAttempt // set by worker.call
 }

@@ -52,10 +52,10 @@ func (s *Service) validate(w, old *account.Webhook) error {
 		return invalid("ignore must not contain an empty string, which would match every chat")
 	case !slices.Contains([]string{"standard", "github", "none"}, w.Signature):
 		return invalid("signature must be standard, github or none")
-	case !slices.Contains([]string{account.FormatEvent, account.FormatHub, account.FormatCloud, account.FormatChatwoot}, w.Format):
-		return invalid("format must be event, hub, cloud or chatwoot")
-	case w.History != nil && *w.History && (w.Format != account.FormatEvent || w.Burst.IsSet()):
-		return invalid("history can be true only with format event and without burst, because the receiver would answer old messages")
+	case !slices.Contains(account.Formats, w.Format):
+		return invalid("format must be event, hub, cloud, chatwoot or s3")
+	case w.History != nil && *w.History && (w.Format != account.FormatEvent && w.Format != account.FormatS3 || w.Burst.IsSet()):
+		return invalid("history can be true only with format event or s3 and without burst, because the receiver would answer old messages")
 	case w.Media != "link":
 		return invalid("media must be link")
 	case w.Timeout < 0 || w.Timeout > maxTimeout:
@@ -72,7 +72,7 @@ func (s *Service) validate(w, old *account.Webhook) error {
 		return invalid("ignore can have at most %d entries", maxList)
 	}
 	if err := cmp.Or(validateSize(w, old), validateIgnore(w, old), validateCloud(w, old), validateChatwoot(w, old),
-		validateBurst(w), validateGroups(w)); err != nil {
+		validateBurst(w), validateGroups(w), validateS3(w, old)); err != nil {
 		return err
 	}
 	for name, value := range w.Headers {

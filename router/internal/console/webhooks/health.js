@@ -8,7 +8,7 @@ import {Badge} from "../lib/ui.js";
 export function Endpoint({webhook: w}) {
   const names = w.chatwoot ? t("Chatwoot inbox {id}", {id: w.chatwoot.inbox_id})
     : w.events.map(name => name === "*" ? t("Default events") : name).join(", ");
-  const format = {event: "", chatwoot: "", cloud: t("Cloud API format"), hub: t("Legacy format")}[w.format];
+  const format = {event: "", chatwoot: "", s3: t("Files in a bucket"), cloud: t("Cloud API format"), hub: t("Legacy format")}[w.format];
   return html`<strong class="break">${w.url || w.id}</strong><small>${[names, format].filter(Boolean).join(" · ")}</small>`;
 }
 

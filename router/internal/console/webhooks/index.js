@@ -7,6 +7,7 @@ import {html, useState} from "../lib/preact.js";
 import {Async, Button, confirm, Empty, LoadMore, Menu, PageHeader, Table, toast} from "../lib/ui.js";
 import {FailingAccountWebhooks} from "../overview/attention.js";
 import {Attempts} from "./attempts.js";
+import {BucketForm} from "./bucket.js";
 import {ChatwootForm} from "./chatwoot.js";
 import {DeadLetters} from "./deadletters.js";
 import {WebhookForm} from "./form.js";
@@ -41,16 +42,20 @@ export default function Webhooks({me, cliente}) {
     setDialog(html`<${WebhookForm} onSave=${create} onClose=${close} />`);
   }
 
-  function addBridge() {
+  /** @param {typeof ChatwootForm} form @param {string} success */
+  function connect(form, success) {
     /** @param {object} body */
     async function create(body) {
       await request("POST", "webhooks", {cliente, body});
       pages.reload();
       close();
-      toast(t("Chatwoot is connected."));
+      toast(success);
     }
-    setDialog(html`<${ChatwootForm} onSave=${create} onClose=${close} />`);
+    setDialog(html`<${form} onSave=${create} onClose=${close} />`);
   }
+
+  const addBridge = () => connect(ChatwootForm, t("Chatwoot is connected."));
+  const addBucket = () => connect(BucketForm, t("The bucket is connected."));
 
   /** @param {Webhook} w */
   function edit(w) {
@@ -60,7 +65,7 @@ export default function Webhooks({me, cliente}) {
       close();
       toast(t("Webhook saved."));
     }
-    setDialog(html`<${w.chatwoot ? ChatwootForm : WebhookForm} webhook=${w} onSave=${save} onClose=${close} />`);
+    setDialog(html`<${w.chatwoot ? ChatwootForm : w.s3 ? BucketForm : WebhookForm} webhook=${w} onSave=${save} onClose=${close} />`);
   }
 
   /** @param {Webhook} w */
@@ -102,7 +107,7 @@ export default function Webhooks({me, cliente}) {
     {label: w.paused ? t("Resume") : t("Pause"), icon: w.paused ? "play" : "pause",
       onSelect: () => change("POST", w, "/pause", {paused: !w.paused})},
     {label: t("View failed events"), icon: "list", onSelect: () => showFailed(w)},
-    !w.chatwoot && {label: t("Rotate secret"), icon: "key", onSelect: () => rotate(w)},
+    !w.chatwoot && !w.s3 && {label: t("Rotate secret"), icon: "key", onSelect: () => rotate(w)},
     {label: t("Delete"), icon: "trash", danger: true, onSelect: () => remove(w)},
   ];
 
@@ -127,6 +132,7 @@ export default function Webhooks({me, cliente}) {
   return html`
     <${PageHeader} title=${t("Webhooks")} level=${cliente ? 2 : 1} description=${description}>
       ${Boolean(cliente) && html`<${Button} id="add-chatwoot" icon="chat" onClick=${addBridge}>${t("Connect Chatwoot")}<//>`}
+      ${me.may("read") && html`<${Button} id="add-bucket" onClick=${addBucket}>${t("Connect a bucket")}<//>`}
       <${Button} id="add-webhook" kind="primary" icon="plus" onClick=${add}>${t("Add webhook")}<//>
     <//>
     ${!cliente && me.may("read") && html`<${FailingAccountWebhooks} />`}
