@@ -61,6 +61,8 @@ var chatProbes = map[string]chatProbe{
 		more: []string{"/messages/SAME/media", "/messages/SAME/media?chat=", "/messages/SAME/media?chat=" + otherGroup}},
 	"GET /messages/{id}/order": {request: "/messages/CHAT/order", own: "SAME", other: "OTHER",
 		more: []string{"/messages/SAME/order", "/messages/SAME/order?chat=", "/messages/SAME/order?chat=" + otherGroup}},
+	"GET /messages/{id}/transcript": {request: "/messages/CHAT/transcript", own: "SAME", other: "OTHER",
+		more: []string{"/messages/SAME/transcript", "/messages/SAME/transcript?chat=", "/messages/SAME/transcript?chat=" + otherGroup}},
 	"GET /sends/{id}":     {request: "/sends/CHAT", own: "OWN", other: "OTHER", more: []string{"/sends/SAME"}, reveals: "played"},
 	"GET /outbox":         {request: "/outbox?to=CHAT", more: []string{"/outbox"}},
 	"GET /outbox/{id}":    {request: "/outbox/CHAT", own: "out_own", other: "out_other"},

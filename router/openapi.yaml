@@ -2030,6 +2030,50 @@ paths:
           description: The requested range is outside the file.
           content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /messages/{id}/transcript:
+    get:
+      operationId: getTranscript
+      tags: [messages]
+      summary: Get a voice note as text
+      description: |-
+        Sends a voice note to the node's transcription provider, and caches the text. It needs `--transcribe-url` and the account's
+        setting `transcription`. Deleted and view-once messages are rejected.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          description: The message's ID.
+          required: true
+          schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
+          example: "3EB0C4D1E2F3A4B5C6D7E8"
+        - name: sender
+          in: query
+          description: The message's `from`, as in `media.url`. A message with another sender gets 404.
+          schema: {$ref: "#/components/schemas/PersonAddress"}
+        - name: chat
+          in: query
+          description: The message's chat, in case two messages have the same ID.
+          schema: {$ref: "#/components/schemas/ListedChatAddress"}
+      responses:
+        "200":
+          description: The transcript.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Transcript"}, example: {text: "Is my order ready?"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "410": {$ref: "#/components/responses/Gone"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "424":
+          description: The provider failed, or hasn't finished yet.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /chats/{chat}/read:
     post:
       operationId: markRead
@@ -7035,6 +7079,14 @@ components:
           type: boolean
           description: >-
             Acknowledges incoming group messages without storing or delivering them. Defaults to `false`.
+        transcription:
+          type: string
+          enum: ["off", auto, af, am, ar, as, az, ba, be, bg, bn, bo, br, bs, ca, cs, cy, da, de, el, en, es, et, eu, fa, fi, fo, fr, gl,
+            gu, ha, he, hi, hr, ht, hu, hy, id, is, it, ja, ka, kk, km, kn, ko, la, lb, ln, lo, lt, lv, mg, mi, mk, ml, mn, mr, ms,
+            mt, my, ne, nl, nn, "no", oc, pa, pl, ps, pt, ro, ru, sa, sd, si, sk, sl, sn, so, sq, sr, su, sv, sw, ta, te, tg, th,
+            tk, tl, tr, tt, uk, ur, uz, vi, yi, yo, zh]
+          description: >-
+            `auto`, or a language code such as `es`, lets callers get voice notes as text. Defaults to `"off"`.
         # end: settings
         warning:
           type: string
@@ -8344,7 +8396,7 @@ components:
             - `BODY_TOO_LARGE` (413): The body exceeds 1 MiB, not counting its file
             - `ENCODING_UNSUPPORTED` (415): The body is compressed
             - `HEADER_TOO_LARGE` (431): The headers exceed 16 KiB
-            - `RATE_LIMITED` (429): The request exceeds `--rate-limit`, `send_pace_ms` or the daily limit of number checks
+            - `RATE_LIMITED` (429): The request exceeds `--rate-limit`, `send_pace_ms`, `--transcribe-minutes` or the daily limit of number checks
             - `TOO_MANY_CONNECTIONS` (503): The client's address has too many open connections
             - `INTERNAL_ERROR` (500): The node failed unexpectedly; search its log for `request_id`
             - `SESSION_NOT_FOUND` (404): The account doesn't exist
@@ -8392,6 +8444,8 @@ components:
             - `MEDIA_BUSY` (503): The node is transferring or converting too many files (`--media-space`), or its disk is full
             - `MEDIA_UNKNOWN` (404): The message is unknown, is no longer stored, or has no file or thumbnail
             - `MEDIA_GONE` (410): WhatsApp deleted the file (after at most 30 days), and the phone no longer has it or was unlinked
+            - `TRANSCRIPTION_OFF` (409): The account's setting `transcription` is off, or the node has no `--transcribe-url`
+            - `TRANSCRIPTION_FAILED` (424): The transcription provider failed, or hasn't finished yet
             - `PHONE_AWAY` (503): The request needs the account's phone, for example to upload a deleted file again, and the phone can't be reached
             - `HISTORY_PENDING` (429): The account's previous request for older messages is still unanswered
             - `NO_HISTORY_ANCHOR` (409): The chat has no stored message from which the phone can go back
@@ -8404,7 +8458,7 @@ components:
             - `DELETE_WINDOW_CLOSED` (409): The message is older than 60 hours, so it can't be deleted for everyone
             - `MESSAGE_NOT_FOUND` (404): The account has no stored message with this ID
             - `INDEXING` (503): The request needs an older message, and the account's events are still being indexed after an upgrade
-            - `MESSAGE_DELETED` (409): The message has been deleted, so it can't be edited, deleted or reacted to, and its order can't be read
+            - `MESSAGE_DELETED` (409): The message has been deleted, so it can't be edited, deleted or reacted to, and its order or transcript can't be read
             - `NOT_AN_ORDER` (404): The message isn't a cart, so it has no items
             - `ORDER_UNAVAILABLE` (410): The cart was stored without the token for its items, or WhatsApp doesn't provide them
             - `NOT_ADMIN` (403): The account isn't an admin of the group or channel
@@ -8666,6 +8720,12 @@ components:
       type: object
       required: [status]
       properties: {status: {type: string, const: ok}}
+    Transcript:
+      type: object
+      description: The words of a voice note.
+      required: [text]
+      properties:
+        text: {type: string, description: Empty if the provider heard no speech.}
     MarkReadRequest:
       type: object
       additionalProperties: false
@@ -9982,6 +10042,14 @@ components:
           type: [boolean, "null"]
           description: >-
             Acknowledges incoming group messages without storing or delivering them. Defaults to `false`.
+        transcription:
+          type: [string, "null"]
+          enum: ["off", auto, af, am, ar, as, az, ba, be, bg, bn, bo, br, bs, ca, cs, cy, da, de, el, en, es, et, eu, fa, fi, fo, fr, gl,
+            gu, ha, he, hi, hr, ht, hu, hy, id, is, it, ja, ka, kk, km, kn, ko, la, lb, ln, lo, lt, lv, mg, mi, mk, ml, mn, mr, ms,
+            mt, my, ne, nl, nn, "no", oc, pa, pl, ps, pt, ro, ru, sa, sd, si, sk, sl, sn, so, sq, sr, su, sv, sw, ta, te, tg, th,
+            tk, tl, tr, tt, uk, ur, uz, vi, yi, yo, zh, null]
+          description: >-
+            `auto`, or a language code such as `es`, lets callers get voice notes as text. Defaults to `"off"`.
         # end: settings patch
         warning: {description: "Ignored, so that you can send a response back."}
     UpdateWebhookRequest:

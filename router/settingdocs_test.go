@@ -71,6 +71,17 @@ const (
 		`(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3})/?)?$`
 )
 
+// enumLines wraps an enum, and quotes the values that YAML 1.1 reads as booleans.
+func enumLines(choices string) (lines []string) {
+	choices = regexp.MustCompile(`\b(on|off|yes|no)\b`).ReplaceAllString(choices, `"$1"`)
+	prefix := "enum: ["
+	for _, line := range regexp.MustCompile(`.{1,120}( |$)`).FindAllString(choices+"]", -1) {
+		lines = append(lines, prefix+strings.TrimSpace(line))
+		prefix = "  "
+	}
+	return lines
+}
+
 // settingSchema returns the type and the limits of a setting, in a patch or in a response.
 func settingSchema(s account.Setting, inPatch bool) []string {
 	schema := func(kind string, keywords ...string) []string {
@@ -98,9 +109,9 @@ func settingSchema(s account.Setting, inPatch bool) []string {
 	case *string:
 		switch choices := strings.Join(s.Choices, ", "); {
 		case choices != "" && inPatch:
-			return schema("string", "enum: ["+choices+", null]")
+			return schema("string", enumLines(choices+", null")...)
 		case choices != "":
-			return schema("string", "enum: ["+choices+"]")
+			return schema("string", enumLines(choices)...)
 		case s.SingleLine:
 			return text("pattern: " + strconv.Quote(`^[^\x00-\x1f\x7f-\x9f]{0,`+limit+`}$`))
 		}

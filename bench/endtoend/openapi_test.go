@@ -105,7 +105,7 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 		t.Fatal("quickOpenAPITest must name this test, or the quick tier skips it")
 	}
 
-	f := startCluster(t, 1, cluster.Options{Nodes: 2, NodeArgs: []string{cluster.AllowPrivate, cluster.FilesPrivate}})
+	f := startCluster(t, 1, cluster.Options{Nodes: 2, NodeArgs: []string{cluster.AllowPrivate, cluster.FilesPrivate, startTranscriber(t).flag}})
 	f.operations = new(sync.Map)
 	c := f.accounts[0]
 	n := f.nonOwner(c)
@@ -164,6 +164,8 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	f.requestOutboxRoutes(n, c)
 	f.requestHistoryRoutes(n, c)
 	must(200, "GET", "/messages/"+f.receiveCart(c, f.ana, "", server.CartItem{Name: "Tea", Quantity: 1})+"/order", c, nil, nil)
+	must(200, "PATCH", "/session/settings", c, object{"transcription": "auto"}, nil)
+	must(200, "GET", transcriptPath(f.receive(c, f.ana, spokenNote(cluster.NumberOf(c), 1))), c, nil, nil)
 	f.requestChatStateRoutes(n, c)
 	f.requestProfileRoutes(n, c)
 	must(200, "GET", "/contacts/"+f.ana+"/data", c, nil, nil)

@@ -28,6 +28,7 @@ var rollingFeatures = []func(*rollingFixture) (check func(*cluster.Node)){
 	(*rollingFixture).missedCallsAreListed,         // harmless
 	(*rollingFixture).erasedPeopleCanWriteAgain,    // harmless
 	(*rollingFixture).ignoringGroupsIsRefused,      // refused
+	(*rollingFixture).transcriptionIsRefused,       // refused
 }
 
 func (f *rollingFixture) versionsAreShown() func(*cluster.Node) {

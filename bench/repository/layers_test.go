@@ -27,7 +27,7 @@ var layers = [][]string{
 	{"node/media/cache", "node/media/inspect", "node/media/linkpreview", "node/media/spool", "node/media/transfer"},
 	{"node/media/convert"},
 	{"node/account", "node/importexport"},
-	{"node/payload"},
+	{"node/media/transcribe", "node/payload"},
 	{"node/message"},
 	{"node/cloudapi", "node/chatwoot"},
 

@@ -61,6 +61,10 @@ var serveDocs = map[string]valueDoc{
 	"--media-space":           {"SIZE", "Disk space for files in transit. It must be at least twice --media-max.", ""},
 	"--media-cache":           {"SIZE", "Disk space for caching downloaded files. 0 turns the cache off.", ""},
 	"--media-dir":             {"DIR", "Directory for files in transit and the cache. Files are stored unencrypted.", "--data"},
+	"--transcribe-url":        {"URL", "Full URL of an OpenAI-compatible endpoint that turns voice notes into text.", ""},
+	"--transcribe-key-file":   {"FILE", "File with the API key for --transcribe-url.", ""},
+	"--transcribe-model":      {"NAME", "Model to request from --transcribe-url.", ""},
+	"--transcribe-minutes":    {"N", "Minutes of audio that an account can transcribe per day on this node.", ""},
 	"--ffmpeg":                {"FILE", "The ffmpeg program that converts outgoing files, or off.", "ffmpeg on PATH, if installed"},
 	"--files-allow-private":   {"", "Allow sending files from private URLs. Any key with the send scope can then read them.", ""},
 

@@ -24,6 +24,9 @@ func TestBadConfiguration(t *testing.T) {
 	for flag, args := range map[string][]string{
 		"--nope":                    {"--nope"},
 		"--listen":                  {"--listen", "nonsense"},
+		"--transcribe-url":          {"--transcribe-url", "nonsense"},
+		"--transcribe-key-file":     {"--transcribe-key-file", short},
+		"--transcribe-minutes":      {"--transcribe-minutes", "0"},
 		"--insecure":                {"--listen", "0.0.0.0:3001"},
 		"--ffmpeg":                  {"--ffmpeg", filepath.Join(t.TempDir(), "missing")},
 		"--account-storage":         {"--account-storage", "500"},

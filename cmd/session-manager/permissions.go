@@ -45,7 +45,7 @@ func exposureOf(path string) string {
 func (c *serveCmd) secretPaths(o app.Options) []string {
 	paths := []string{
 		c.ClusterSecretFile, c.ClusterSecretAlso, c.EtcdPasswordFile, c.StorePasswordFile, c.EtcdKey, c.TLS.Key, c.TLS.PeerKey, c.APIKeysFile,
-		c.AdminKeyFile, c.StoreKeyFile, o.Data, filepath.Join(o.Data, "secret"), filepath.Join(o.Data, "store.db"),
+		c.AdminKeyFile, c.StoreKeyFile, c.Transcribe.KeyFile, o.Data, filepath.Join(o.Data, "secret"), filepath.Join(o.Data, "store.db"),
 	}
 	if file, ok := strings.CutPrefix(o.Store, "sqlite:"); ok {
 		paths = append(paths, strings.TrimPrefix(file, "//"))

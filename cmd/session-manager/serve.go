@@ -77,6 +77,8 @@ type serveCmd struct {
 	FilesPrivate bool           `group:"events" name:"files-allow-private"`
 	FFmpeg       string         `group:"events" name:"ffmpeg"`
 
+	Transcribe transcribeFlags `group:"events" embed:"" prefix:"transcribe-"`
+
 	PeerAdvertise     string        `group:"nodes"`
 	GossipAdvertise   string        `group:"nodes"`
 	ClusterSecretAlso string        `group:"nodes" type:"path" name:"cluster-secret-second-file"`
@@ -177,7 +179,7 @@ func (c *serveCmd) options(s streams) (app.Options, error) {
 	o.Timing.TTL = c.LeaseTTL
 	for _, check := range []func(*app.Options) error{
 		c.checkEmulator, c.checkAddresses, c.loadSecrets, c.TLS.load, c.configureEtcd, c.checkStore, c.loadStoreKeys, c.configureWhatsApp,
-		c.checkLimits, c.Media.check, c.findConverters, c.checkTiming, c.configureLoopbackWebhooks,
+		c.checkLimits, c.Media.check, c.Transcribe.load, c.findConverters, c.checkTiming, c.configureLoopbackWebhooks,
 		c.loadAPIKeys, // last, because it may create a file
 	} {
 		if err := check(&o); err != nil {

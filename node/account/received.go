@@ -22,6 +22,8 @@ type FileRef struct {
 	Sender    string // JID; if empty, the account itself, or else the first sender of a message with this ID
 	Chat      string // JID; empty matches any chat
 	Upload    bool   // MessageID is the media ID of an upload, so a received file must not match
+
+	Transcript bool `json:"-"` // selects the words of a voice note instead of its audio
 }
 
 // ReceivedFile is the open file of a message. The caller must close it.

@@ -44,6 +44,8 @@ type Settings struct {
 	ExpectedPhone string `json:"expected_phone,omitempty"`
 	// IgnoreGroups discards the messages that arrive in groups.
 	IgnoreGroups bool `json:"ignore_groups,omitempty"`
+	// Transcription is TranscriptionOff, TranscriptionAuto, or the language of the account's voice notes.
+	Transcription string `json:"transcription,omitempty"`
 
 	// Label is the caller's name for the account. Sessions don't use it. It has its own column, which the lists of accounts read.
 	Label string `json:"-"`
@@ -120,6 +122,8 @@ var SettingTable = []Setting{
 		Description: "[Recovers the messages](linking.md#link-again) from while the account was unlinked, when the same number is linked again."},
 	{Name: "ignore_groups", Field: func(s *Settings) any { return &s.IgnoreGroups },
 		Description: "Acknowledges incoming group messages [without storing or delivering them](groups.md#ignore-group-messages)."},
+	{Name: "transcription", Field: func(s *Settings) any { return &s.Transcription }, Choices: transcriptionChoices,
+		Description: "`auto`, or a language code such as `es`, lets callers get [voice notes as text](transcription.md)."},
 }
 
 // MaxWatched is the maximum number of presence subscriptions per account.

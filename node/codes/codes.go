@@ -58,7 +58,7 @@ var (
 		"The body is compressed")
 	HeaderTooLarge = add("HEADER_TOO_LARGE", 431, "Request header too large", "The headers exceed 16 KiB")
 	RateLimited    = add("RATE_LIMITED", 429, "",
-		"The request exceeds `--rate-limit`, `send_pace_ms` or the daily limit of number checks")
+		"The request exceeds `--rate-limit`, `send_pace_ms`, `--transcribe-minutes` or the daily limit of number checks")
 	TooManyConnections = add("TOO_MANY_CONNECTIONS", 503, "Too many connections from this address; close some, or retry",
 		"The client's address has too many open connections")
 	InternalError = add("INTERNAL_ERROR", 500, "Internal error", "The node failed unexpectedly; search its log for `request_id`")
@@ -160,7 +160,10 @@ var (
 		"The message is unknown, is no longer stored, or has no file or thumbnail")
 	MediaGone = add("MEDIA_GONE", 410, "The file is no longer available from WhatsApp or the account's phone",
 		"WhatsApp deleted the file (after at most 30 days), and the phone no longer has it or was unlinked")
-	PhoneOffline = add("PHONE_AWAY", 503,
+	TranscriptionOff = add("TRANSCRIPTION_OFF", 409, "",
+		"The account's setting `transcription` is off, or the node has no `--transcribe-url`")
+	TranscriptionFailed = add("TRANSCRIPTION_FAILED", 424, "", "The transcription provider failed, or hasn't finished yet")
+	PhoneOffline        = add("PHONE_AWAY", 503,
 		"WhatsApp no longer has this file, and the account's phone is not responding; retry when the phone is online",
 		"The request needs the account's phone, for example to upload a deleted file again, and the phone can't be reached")
 	HistoryPending = add("HISTORY_PENDING", 429,
@@ -190,7 +193,7 @@ var (
 	Indexing = add("INDEXING", 503, "This account's older messages are still being indexed; retry",
 		"The request needs an older message, and the account's events are still being indexed after an upgrade")
 	MessageDeleted = add("MESSAGE_DELETED", 409, "The message has already been deleted for everyone",
-		"The message has been deleted, so it can't be edited, deleted or reacted to, and its order can't be read")
+		"The message has been deleted, so it can't be edited, deleted or reacted to, and its order or transcript can't be read")
 	NotAnOrder       = add("NOT_AN_ORDER", 404, "This message is not an order", "The message isn't a cart, so it has no items")
 	OrderUnavailable = add("ORDER_UNAVAILABLE", 410,
 		"The order was stored without its token, or WhatsApp doesn't have it; look at the cart on the phone",

@@ -21,6 +21,7 @@ import (
 	"session-manager/node/lib/netguard"
 	"session-manager/node/media/convert"
 	"session-manager/node/media/spool"
+	"session-manager/node/media/transcribe"
 	"session-manager/node/ownership"
 	"session-manager/node/session/internal/appsync"
 	"session-manager/node/session/internal/conn"
@@ -56,6 +57,7 @@ type Config struct {
 	MaxFileSize      int64              // maximum file size in bytes; defaults to 100 MB
 	CacheSize        int64              // size in bytes of the cache of received files in Dir; 0 disables it
 	Converters       convert.Programs   // programs that convert outgoing files; optional
+	Transcriber      *transcribe.Client // turns voice notes into text; optional
 
 	// CountMessages, if not nil, is called to count sent and failed messages, with the error of a failed one. It must not block.
 	CountMessages func(ownership.Cliente, account.MessageCounts, error)
@@ -106,6 +108,7 @@ func NewEngine(cfg Config) (*Engine, error) {
 	}
 	files, err := media.NewShared(node, media.Config{
 		Dir: cfg.Dir, Spool: cfg.Spool, MaxSize: cfg.MaxFileSize, CacheSize: cfg.CacheSize, Guard: cfg.FileGuard, Converters: cfg.Converters,
+		Transcriber: cfg.Transcriber,
 	})
 	if err != nil {
 		return nil, err

@@ -14,6 +14,11 @@ func (e *Engine) Fetch(ctx context.Context, c ownership.Cliente, settings accoun
 	return e.media.Fetch(ctx, c, settings, message)
 }
 
+// Transcript is like Fetch, but returns the words of a voice note as a text file. It also has the errors of transcription.
+func (e *Engine) Transcript(ctx context.Context, c ownership.Cliente, set account.Settings, message []byte) (*account.ReceivedFile, error) {
+	return e.media.Transcript(ctx, c, set, message)
+}
+
 // Drop removes the file of a protobuf-encoded message from the cache.
 func (e *Engine) Drop(c ownership.Cliente, message []byte) { e.media.Drop(c, message) }
 

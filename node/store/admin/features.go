@@ -9,12 +9,18 @@ import (
 // Release 1.0 would deliver the messages of groups, and delete the setting at the next change.
 var ignoreGroups = Feature{Name: "the setting ignore_groups", Version: 2}
 
+// Release 1.0 would delete the setting at the next change.
+var transcription = Feature{Name: "the setting transcription", Version: 2}
+
 // RequireForSettings calls Require if the previous release would misread an account's settings.
 func (v *Versions) RequireForSettings(ctx context.Context, set account.Settings) error {
-	if !set.IgnoreGroups {
-		return nil
+	switch {
+	case set.IgnoreGroups:
+		return v.Require(ctx, ignoreGroups)
+	case set.Transcribes():
+		return v.Require(ctx, transcription)
 	}
-	return v.Require(ctx, ignoreGroups)
+	return nil
 }
 
 // Release 1.0 would pass all messages of groups to a bot.

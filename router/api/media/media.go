@@ -41,6 +41,8 @@ func (h *Handler) Routes() []call.Action {
 	return []call.Action{
 		{Name: "media", Route: "GET /messages/{id}/media", Scope: keys.Read, Flags: call.Slow, Query: "sender chat thumbnail download",
 			Local: h.Media},
+		{Name: "transcript", Route: "GET /messages/{id}/transcript", Scope: keys.Read, Flags: call.Slow, Query: "sender chat",
+			Local: h.Transcript},
 		{Name: "upload", Number: uploadNumber, Flags: call.Slow | call.MustExist | call.AcceptsFile, Owner: h.upload},
 		{Name: "reupload", Number: reuploadNumber, Flags: call.Slow | call.MustExist, Owner: h.reupload},
 	}

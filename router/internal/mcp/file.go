@@ -36,6 +36,18 @@ func (c *toolCall) getFile(ctx context.Context) (any, error) {
 	case m.Media == nil:
 		return nil, &failure{code: codes.MediaUnknown.Name, message: "The message has no file"}
 	}
+
+	var transcriptError string
+	if strings.HasPrefix(m.Media.Mimetype, "audio/ogg") {
+		var transcript struct{ Text string }
+		switch err := c.get("GET /messages/{id}/transcript", &transcript, "id", m.ID, "chat", m.Chat); {
+		case err == nil:
+			return map[string]string{"notice": notice, "transcript": transcript.Text}, nil
+		case !hasCode(err, codes.TranscriptionOff):
+			transcriptError = err.Error()
+		}
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, fileSlotWait)
 	defer cancel()
 	holder := c.req.CallerHolder()
@@ -55,8 +67,9 @@ func (c *toolCall) getFile(ctx context.Context) (any, error) {
 	about := encode(struct {
 		Notice string `json:"notice"`
 		*fileInfo
-		IsPreview bool `json:"preview_only,omitempty"`
-	}{notice, m.Media.shortened(), isPreview})
+		IsPreview       bool   `json:"preview_only,omitempty"`
+		TranscriptError string `json:"transcript_error,omitempty"`
+	}{notice, m.Media.shortened(), isPreview, transcriptError})
 	uri := fmt.Sprintf("whatsapp://%d/messages/%s", c.account, url.PathEscape(m.ID))
 	// The result has no structured content, because some clients would show it instead of the file.
 	return &sdk.CallToolResult{Content: []sdk.Content{&sdk.TextContent{Text: string(about)}, fileContent(data, mimetype, uri)}}, nil

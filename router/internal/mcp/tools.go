@@ -102,7 +102,7 @@ func readTools() []tool {
 	}, {
 		name: "get_file", title: "Get a message's file", run: (*toolCall).getFile,
 		description: "Get the image, audio or document of a message that has a file. The limit is 3.5 MB. For a larger image or video, " +
-			"you get a small preview if there is one.",
+			"you get a small preview if there is one. A voice note comes as text if the account has transcription on.",
 		params: []param{
 			{name: "message_id", required: true, about: "The id of the message."}, {name: "chat", about: "The chat of the message."},
 			accountParam,

@@ -14,6 +14,7 @@ import (
 	"session-manager/node/cluster/reconcile"
 	"session-manager/node/cluster/takeover"
 	"session-manager/node/lib/tick"
+	"session-manager/node/media/transcribe"
 	"session-manager/node/ownership"
 	"session-manager/node/session"
 	"session-manager/node/store/database"
@@ -47,7 +48,7 @@ func (a *app) join(ctx context.Context) (err error) {
 		DeviceName: o.DeviceName, Endpoint: o.WhatsAppEndpoint, RootKey: o.WhatsAppRootKey, Proxy: o.Proxy,
 		ProxyGuard: o.addressGuard(o.PrivateProxies), SendPace: o.SendPace,
 		PublicURL: o.PublicURL, FileGuard: o.addressGuard(o.Media.AllowPrivate), Dir: o.Media.Dir, Spool: a.spool, MaxFileSize: o.Media.MaxSize,
-		CacheSize: o.Media.Cache, Converters: o.Media.Converters,
+		CacheSize: o.Media.Cache, Converters: o.Media.Converters, Transcriber: transcribe.New(o.Media.Transcribe, o.Log),
 		Timing: o.Timing, Log: o.Log, Registerer: a.registry, WebVersion: o.WebVersion, LoginRate: o.StartRate,
 		Versions: a.store.WebVersions, CountMessages: a.countMessages,
 	})

@@ -30,7 +30,12 @@ func (a *app) file(ctx context.Context, c ownership.Cliente, of account.FileRef)
 	if err != nil {
 		return nil, err
 	}
-	file, err := a.engine.Fetch(ctx, c, settings, f.Message)
+
+	fetch := a.engine.Fetch
+	if of.Transcript {
+		fetch = a.engine.Transcript
+	}
+	file, err := fetch(ctx, c, settings, f.Message)
 	if gone, ok := errors.AsType[*account.GoneError](err); ok {
 		return nil, &account.GoneError{Command: account.Reupload{MessageID: f.MessageID, Sender: f.Sender, Path: gone.Command.Path}}
 	}

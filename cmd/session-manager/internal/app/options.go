@@ -18,6 +18,7 @@ import (
 	"session-manager/node/events/webhook"
 	"session-manager/node/lib/certificate"
 	"session-manager/node/media/convert"
+	"session-manager/node/media/transcribe"
 	"session-manager/node/ownership"
 	"session-manager/node/session/webversion"
 	"session-manager/node/store/seal"
@@ -144,6 +145,8 @@ type Media struct {
 
 	Converters     convert.Programs // the zero value converts nothing
 	IsCustomFFmpeg bool             // the operator has named the program
+
+	Transcribe transcribe.Config // the zero value transcribes nothing
 }
 
 // Webhooks configures webhook delivery.

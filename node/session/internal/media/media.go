@@ -13,6 +13,7 @@ import (
 	"session-manager/node/media/cache"
 	"session-manager/node/media/convert"
 	"session-manager/node/media/spool"
+	"session-manager/node/media/transcribe"
 	"session-manager/node/media/transfer"
 	"session-manager/node/session/internal/conn"
 )
@@ -25,6 +26,8 @@ type Config struct {
 	CacheSize  int64            // bytes of received files that are kept in Dir; 0 for none
 	Guard      netguard.Guard   // restricts the addresses of callers' URLs
 	Converters convert.Programs // optional
+
+	Transcriber *transcribe.Client // optional
 }
 
 // Shared holds what the transfers of all accounts of a node share. It is safe for concurrent use.

@@ -6,12 +6,19 @@ import {Button, Dialog, Icon} from "../lib/ui.js";
 import {fileName, loadsAutomatically, maxAutomaticSize, presentation, readFile, safeType} from "./files.js";
 import {kindOf} from "./labels.js";
 import {useInView} from "./scroll.js";
+import {Transcript} from "./transcript.js";
 
 /** @import {MessageMedia as Media, ChatMessage as Message} from "#api" */
 /** @typedef {{client: import("./client.js").Client, message: Message, media: Media}} Props */
 
 /** @param {Props} props */
 export function Attachment(props) {
+  const isVoice = presentation(props.message, props.media) === "audio" && safeType(props.media) === "audio/ogg";
+  return html`<${Content} ...${props} />${isVoice && html`<${Transcript} ...${props} />`}`;
+}
+
+/** @param {Props} props */
+function Content(props) {
   const [isBroken, setBroken] = useState(false);
   const form = presentation(props.message, props.media), onBroken = () => setBroken(true);
   if (isBroken || form === "document") return html`<${Document} ...${props} isBroken=${isBroken} />`;

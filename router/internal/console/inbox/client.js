@@ -87,6 +87,12 @@ export class Client {
   /** @param {string} chat */
   resumeBot(chat) { return request("DELETE", `chats/${escape(chat)}/bot-pause`, {cliente: this.cliente}); }
 
+  /** transcript returns the words of a voice note. @param {Message} m @returns {Promise<string>} */
+  async transcript(m) {
+    const query = {chat: m.chat, sender: m.from};
+    return (await request("GET", `messages/${escape(m.id)}/transcript`, {cliente: this.cliente, query})).text;
+  }
+
   /**
    * file returns the response with a message's file. It uses only the query of media.url, whose host may be another origin.
    * @param {Message} m @param {{thumbnail?: boolean, signal?: AbortSignal}} options

@@ -34,6 +34,7 @@ export default {
   "Earlier message": "Mensaje anterior",
   "Disappearing": "Temporal",
   "Edited": "Editado",
+  "No speech was found.": "No se detectó ninguna voz.",
   "Only the phone can show the latest edit.": "Solo el teléfono puede mostrar la última edición.",
   "Enlarge": "Ampliar",
   "Enter a phone number with its country code, such as {example}.": "Escribe un número de teléfono con su código de país, como {example}.",
@@ -133,6 +134,7 @@ export default {
     "El bot no responderá en este chat. Puedes devolvérselo cuando quieras.",
   "The message was sent, but the read receipts weren't.": "El mensaje se envió, pero las confirmaciones de lectura no.",
   "The message wasn't sent.": "El mensaje no se envió.",
+  "The transcript isn't available yet. Try again.": "La transcripción aún no está disponible. Inténtalo de nuevo.",
   "This browser can't show notifications. Use one on a computer.": "Este navegador no puede mostrar notificaciones. Usa uno de escritorio.",
   "This browser can't show the file": "Este navegador no puede mostrar el archivo",
   "This browser notifies you while the account's inbox is open in a tab.":
@@ -146,6 +148,9 @@ export default {
   "This person opted out on {date}.": "Esta persona se dio de baja el {date}.",
   "This view may be out of date.": "Esta vista puede estar desactualizada.",
   "Today": "Hoy",
+  "Transcribe": "Transcribir",
+  "Transcription is off. It needs a provider on the server, and must be turned on in the account's settings.":
+    "La transcripción está desactivada. Requiere un proveedor en el servidor y activarla en los ajustes de la cuenta.",
   "Try again": "Reintentar",
   "Unread": "No leídos",
   "Unread messages": "Mensajes sin leer",

@@ -13,8 +13,10 @@ export default {
   "Bot": "Bot",
   "Bot replies per chat and hour": "Respuestas del bot por chat y hora",
   "Days": "Días",
+  "Detect the language": "Detectar el idioma",
   "Device name": "Nombre del dispositivo",
   "Don't import": "No importar",
+  "Don't transcribe": "No transcribir",
   "From|time": "Desde",
   "Full history": "Historial completo",
   "General": "General",
@@ -27,6 +29,8 @@ export default {
     "Si la persona vuelve a escribir, se le puede responder a mano durante 24 horas.",
   "Import earlier messages": "Importar mensajes anteriores",
   "Ignore group messages": "Ignorar los mensajes de grupos",
+  "On request, a voice note is sent to this server's transcription provider.":
+    "Cuando se solicita, la nota de voz se envía al proveedor de transcripción de este servidor.",
   "They are neither stored nor delivered.": "No se guardan ni se entregan.",
   "Incoming messages and calls": "Mensajes y llamadas entrantes",
   "Label": "Etiqueta",
@@ -67,6 +71,7 @@ export default {
     "Esto cambia la “última vez”, y el teléfono no muestra notificaciones mientras tanto.",
   "Time zone": "Zona horaria",
   "Until|time": "Hasta",
+  "Voice notes as text": "Notas de voz como texto",
   "What the account does automatically.": "Lo que la cuenta hace automáticamente.",
   "WhatsApp may restrict a number that sends too fast or starts too many chats. Up to 50% random jitter is added to each pause.":
     "WhatsApp puede restringir un número que envía muy rápido o inicia demasiados chats. Cada pausa se alarga al azar hasta un 50 %.",

@@ -37,6 +37,15 @@ const seconds = (name, ms) => input(name, ms / 1000, {type: "number", min: 0, ma
 const checkbox = (name, value, label, hint) =>
   html`<${Checkbox} id=${name} name=${name} defaultChecked=${value} label=${label} hint=${hint} />`;
 
+/** transcriptionOptions offers common languages, and keeps another one that was set through the API. @param {string} current */
+function transcriptionOptions(current = "off") {
+  /** @type {Record<string, string>} */
+  const labels = {off: t("Don't transcribe"), auto: t("Detect the language")};
+  const names = new Intl.DisplayNames(language, {type: "language"});
+  return [...new Set(["off", "auto", "ar", "de", "en", "es", "fr", "hi", "id", "it", "pt", "ru", "tr", current])].map(value =>
+    html`<option value=${value} defaultSelected=${value === current}>${labels[value] ?? names.of(value)}</option>`);
+}
+
 /** @type {Section[]} */
 export const sections = [{
   id: "general",
@@ -91,12 +100,16 @@ export const sections = [{
     ${checkbox("reject_calls", s.reject_calls, t("Reject incoming calls"))}
     <${Field} label=${t("Reply to rejected calls")} optional hint=${t("Sent to each caller at most once an hour.")}>
       ${textarea("reject_calls_text", s.reject_calls_text, {maxlength: 4096})}
+    <//>
+    <${Field} label=${t("Voice notes as text")} hint=${t("On request, a voice note is sent to this server's transcription provider.")}>
+      <select id="transcription" name="transcription">${transcriptionOptions(s.transcription)}</select>
     <//>`,
   read: data => ({
     mark_read: data.has("mark_read"),
     ignore_groups: data.has("ignore_groups"),
     reject_calls: data.has("reject_calls"),
     reject_calls_text: text(data, "reject_calls_text"),
+    transcription: text(data, "transcription"),
   }),
 }, {
   id: "bot",
