@@ -128,3 +128,11 @@ func (f *rollingFixture) transcriptionIsRefused() func(*cluster.Node) {
 		}
 	}
 }
+
+func (d *workingDay) transcribeNote(*customer) {
+	group, err := d.Emulator.AddGroup(waitCtx(d.t), "suppliers", []string{d.ana, d.number}) // without customers, whose phones are checked
+	d.must(err)
+
+	d.set(settings{"transcription": "auto"})
+	d.waitBody(d.c, transcriptPath(d.receive(d.c, d.ana, spokenNote(group, 1))), spokenWords)
+}

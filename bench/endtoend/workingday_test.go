@@ -86,7 +86,7 @@ func TestWorkingDay(t *testing.T) {
 func startWorkingDay(t *testing.T, store string) *workingDay {
 	t.Helper()
 	o := oneNode(store)
-	o.NodeArgs = []string{"--account-storage", "1MB", "--store-key-file", createKeyFile(t)}
+	o.NodeArgs = []string{"--account-storage", "1MB", "--store-key-file", createKeyFile(t), startTranscriber(t).flag}
 	f := startForBridge(t, o)
 
 	d := &workingDay{number: cluster.NumberOf(f.c)}

@@ -34,6 +34,7 @@ var dayActions = []dayAction{
 	{"a caller marks the chat as read", 14, (*workingDay).markRead},
 	{"a caller adds the customer to the group", 12, (*workingDay).addToGroup},
 	{"the customer writes while groups are ignored", 4, (*workingDay).writeWhileGroupsAreIgnored},
+	{"a voice note is transcribed", 3, (*workingDay).transcribeNote},
 	{"reminders are queued", 9, func(d *workingDay, c *customer) { d.remind(c, func() {}) }},
 	{"reminders are queued, and the node is killed", 2, func(d *workingDay, c *customer) { d.remind(c, d.crash) }},
 	{"an offer joins a paused batch", 8, (*workingDay).queueOffer},

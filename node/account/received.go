@@ -23,7 +23,7 @@ type FileRef struct {
 	Chat      string // JID; empty matches any chat
 	Upload    bool   // MessageID is the media ID of an upload, so a received file must not match
 
-	Transcript bool `json:"-"` // selects the words of a voice note instead of its audio
+	Transcript bool // selects the words of a voice note instead of its audio
 }
 
 // ReceivedFile is the open file of a message. The caller must close it.
