@@ -24,6 +24,8 @@ type DueOutbox struct {
 	Cliente ownership.Cliente
 	Version int64         // changes whenever a caller changes the outbox
 	Wait    time.Duration // the time until it is due; negative if it is overdue
+
+	IsSuspended bool
 }
 
 // OutboxStatus summarizes the unfinished items of an account. A zero time means that there is no such item.

@@ -166,6 +166,21 @@ func TestOfflineAccountCountsAsStuckAndTakesNoTurns(t *testing.T) {
 	})
 }
 
+func TestSuspendedOutboxIsNotStuckAndContinuesWithoutAWake(t *testing.T) {
+	withAccount(t, func(t *testing.T, a *fakeAccount) {
+		a.set(func() { a.settings.Plan.Suspended = true })
+		a.add("a1", 0)
+		time.Sleep(2 * StuckAfter)
+		if attempts, stuck := len(a.attempts()), a.fx.stuck(); attempts != 0 || stuck != 0 {
+			t.Errorf("a suspended account made %d attempts, and %v accounts count as stuck", attempts, stuck)
+		}
+
+		a.set(func() { a.settings.Plan.Suspended = false })
+		time.Sleep(suspendedInterval + pollInterval)
+		a.wantDelivered("a1")
+	})
+}
+
 func TestStuckOutboxesAreReadLessOften(t *testing.T) {
 	withAccount(t, func(t *testing.T, a *fakeAccount) {
 		a.set(func() { a.phone = "" })

@@ -138,7 +138,7 @@ func (s *Scheduler) poll(ctx context.Context) {
 	}
 	stuck := 0
 	for _, d := range due {
-		if d.Wait <= -StuckAfter {
+		if d.Wait <= -StuckAfter && !d.IsSuspended {
 			stuck++
 		}
 		if a := s.account(d.Cliente); a != nil && !a.isParked(d.Version) {

@@ -17,6 +17,8 @@ const (
 	// turnTime is the time after which a turn starts no more sends. Callers see the results only when the turn ends, and other accounts
 	// may be waiting for theirs. With much shorter turns, a busy node would spend a large share of its time on storing results.
 	turnTime = time.Second
+	// suspendedInterval is the time between the turns of a suspended account. Resuming it wakes the outbox, unless that request fails.
+	suspendedInterval = time.Minute
 	// noTurn is the wait of an outbox that only a poll can give another turn.
 	noTurn = time.Duration(math.MaxInt64)
 )
@@ -130,8 +132,10 @@ func (t *turn) expire(ctx context.Context) error {
 
 // send sends a reply, or else due items for as long as the pace, the sending hours and turnTime allow.
 func (t *turn) send(ctx context.Context) error {
-	if t.parts.Settings().Plan.Suspended { // the outbox isn't stuck, and resuming the account wakes it
-		t.next = time.Time{}
+	if t.parts.Settings().Plan.Suspended {
+		if !t.status.NextDeadline.IsZero() { // items are waiting
+			t.next = t.now().Add(suspendedInterval)
+		}
 		return nil
 	}
 

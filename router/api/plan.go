@@ -133,7 +133,8 @@ func (h *Handler) changePlan(ctx context.Context, req *call.Request) call.Respon
 		return rest.RejectError(h.Log, req, err)
 	}
 
-	if h.IsOwned(req.Cliente) && !h.applySettings(req) || h.WakeOutbox(ctx, req.Cliente) != nil {
+	isApplied := !h.IsOwned(req.Cliente) || h.applySettings(req)
+	if h.WakeOutbox(ctx, req.Cliente) != nil || !isApplied {
 		return req.Reject(codes.SettingsNotApplied)
 	}
 

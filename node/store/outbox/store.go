@@ -43,12 +43,14 @@ func NewStore(db *database.Client) *Store {
 // Due returns the outboxes of all accounts that need their owner within the given time, the most overdue first. It leaves out those that
 // are overdue by more than maxOverdue.
 func (s *Store) Due(ctx context.Context, within, maxOverdue time.Duration) ([]account.DueOutbox, error) {
-	rows, err := s.db.Query(ctx, `SELECT cliente, version, due_at - `+nowSQL+` FROM outbox_queues
+	rows, err := s.db.Query(ctx, `SELECT cliente, version, due_at - `+nowSQL+`,
+			COALESCE((SELECT suspended_at FROM plans p WHERE p.cliente = outbox_queues.cliente), 0) > 0
+		FROM outbox_queues
 		WHERE due_at BETWEEN (SELECT `+nowSQL+` - $2) AND (SELECT `+nowSQL+` + $1) ORDER BY due_at`,
 		within.Microseconds(), maxOverdue.Microseconds())
 	all, err := dbutil.ConvertRowFn[account.DueOutbox](func(row dbutil.Scannable) (d account.DueOutbox, err error) {
 		var wait int64
-		err = row.Scan(&d.Cliente, &d.Version, &wait)
+		err = row.Scan(&d.Cliente, &d.Version, &wait, &d.IsSuspended)
 		d.Wait = time.Duration(wait) * time.Microsecond
 		return d, err
 	}).NewRowIter(rows, err).AsList()
