@@ -105,7 +105,8 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 		t.Fatal("quickOpenAPITest must name this test, or the quick tier skips it")
 	}
 
-	f := startCluster(t, 1, cluster.Options{Nodes: 2, NodeArgs: []string{cluster.AllowPrivate, cluster.FilesPrivate, startTranscriber(t).flag}})
+	f := startCluster(t, 1, cluster.Options{Nodes: 2,
+		NodeArgs: []string{cluster.AllowPrivate, cluster.FilesPrivate, startTranscriber(t).flag}})
 	f.operations = new(sync.Map)
 	c := f.accounts[0]
 	n := f.nonOwner(c)

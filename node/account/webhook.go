@@ -46,7 +46,7 @@ type Webhook struct {
 	Burst           Burst    `json:"burst,omitzero"`
 	UnlessBotPaused bool     `json:"unless_bot_paused,omitempty"` // skip what people write in chats where the bot is paused
 	History         *bool    `json:"history,omitempty"`           // deliver all imported messages, or none; nil: all but a full import
-	Groups          string   `json:"groups,omitempty"`            // "addressed" skips the group messages that neither mention nor quote the account
+	Groups          string   `json:"groups,omitempty"`            // "addressed": only those that mention or quote the account
 	Chatwoot        Chatwoot `json:"chatwoot,omitzero"`           // for FormatChatwoot
 	S3              S3       `json:"s3,omitzero"`                 // for FormatS3
 

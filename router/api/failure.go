@@ -91,7 +91,8 @@ func sendFailure(err error) failure {
 	case errors.As(err, &storyLimit):
 		return newFailure(codes.StoryLimit, storyLimit.Error()).lasting(time.Until(storyLimit.Until))
 	case errors.As(err, &paced):
-		const message = "The message was not sent because this account's sends are paced (send_pace_ms, or its plan); retry, or send Prefer: wait=SECONDS"
+		const message = "The message was not sent because this account's sends are paced (send_pace_ms, or its plan); " +
+			"retry, or send Prefer: wait=SECONDS"
 		return newFailure(codes.RateLimited, message).lasting(paced.Remaining)
 	}
 	return sessionFailure(err)

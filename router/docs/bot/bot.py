@@ -56,6 +56,8 @@ def answer(event: Object) -> None:
     if text != SILENCE:
         words = text.replace(HANDOVER, "").replace(SILENCE, "").strip() or FALLBACK
         reply = {"to": burst["chat"], "message": words, "markdown": True, "unless_bot_paused": True}
+        if burst["is_group"]:
+            reply["reply_to"] = {"id": burst["messages"][-1]["id"], "sender": burst["messages"][-1]["from"]}
         whatsapp(account, "POST /send", reply, key=event["id"], before_retry=lambda: read_chat(account, burst))
     if HANDOVER in text:
         whatsapp(account, f"PUT /chats/{burst['chat']}/bot-pause", {"minutes": 60, "needs_person": True})
@@ -147,7 +149,8 @@ def complete(account: str, messages: list[Object]) -> str:
 
     for message in messages:
         role = "assistant" if message["from_me"] else "user"
-        text = describe(account, message)
+        is_bystander = message["is_group"] and message["from"] != messages[-1]["from"]  # Their voice notes stay on the server.
+        text = message["display_text"] if is_bystander else describe(account, message)
         if message["is_group"] and role == "user":
             text = f"[From {message.get('name') or 'a member'}, {message['from'].split('@')[0]}]\n{text}"
         if turns[-1]["role"] == role:

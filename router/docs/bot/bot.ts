@@ -61,7 +61,9 @@ async function answer({ id, timestamp, cliente_id: account, payload: burst }: Bu
 
   if (text !== silence) {
     const message = text.replaceAll(handover, '').replaceAll(silence, '').trim() || fallback
-    const body = { to: burst.chat, message, markdown: true, unless_bot_paused: true }
+    const question = burst.messages[burst.messages.length - 1]
+    const reply_to = burst.is_group ? { id: question.id, sender: question.from } : undefined
+    const body = { to: burst.chat, message, reply_to, markdown: true, unless_bot_paused: true }
     await whatsapp(account, 'POST /send', { body, key: id, beforeRetry: () => readChat(account, burst) })
   }
   if (text.includes(handover)) {
@@ -152,7 +154,8 @@ async function complete(account: number, messages: Message[]): Promise<string> {
   for (const message of messages) {
     const role = message.from_me ? 'assistant' : 'user'
     const speaker = message.is_group && role === 'user' ? `[From ${message.name || 'a member'}, ${message.from.split('@')[0]}]\n` : ''
-    const content = speaker + await describe(account, message)
+    const isBystander = message.is_group && message.from !== messages[messages.length - 1].from // Their voice notes stay on the server.
+    const content = speaker + (isBystander ? message.display_text : await describe(account, message))
     const last = turns[turns.length - 1]
     if (last.role === role) last.content += '\n' + content
     else turns.push({ role, content })

@@ -126,5 +126,6 @@ func (p *pipeline) checkStorage(ctx context.Context) error {
 // isRuleError reports whether the opt-out list, a limit on new chats, the storage limit or a paused bot has rejected a message.
 func isRuleError(err error) bool {
 	return errors.Is(err, account.ErrOptedOut) || errors.Is(err, account.ErrStorageFull) || errors.Is(err, account.ErrBotPaused) ||
-		errors.Is(err, account.ErrAccountSuspended) || errors.Is(err, sendrules.ErrAwaitingCopy) || errors.Is(err, sendrules.ErrNoCopy) || errors.As(err, new(*account.NewChatError))
+		errors.Is(err, account.ErrAccountSuspended) ||
+		errors.Is(err, sendrules.ErrAwaitingCopy) || errors.Is(err, sendrules.ErrNoCopy) || errors.As(err, new(*account.NewChatError))
 }
