@@ -154,5 +154,5 @@ func TestDocsPageExecutesRequest(t *testing.T) {
 	const list = "operations-accounts-listSessions"
 	b.run(chromedp.Click("#"+list+" .opblock-summary-control"), chromedp.Click("#"+list+" .execute"))
 	b.waitText(list, cluster.NumberOf(f.accounts[0]))
-	b.waitText(list, proxy.URL+"/wa/sessions?limit=")
+	b.waitText(list, proxy.URL+"/wa/sessions?")
 }

@@ -41,7 +41,8 @@ func TestWritesToTheIndexReadNoWholeAccount(t *testing.T) {
 	}
 	whole := regexp.MustCompile(`(?m)Seq Scan on (events|messages|chats)\b|Index Cond: \(cliente = [^ ]+\)$|` +
 		`messages_by_id.*\n +Index Cond: \(\(cliente = [^ ]+\) AND \((sequence|kind)`)
-	if found := whole.FindString(plans.String()); found != "" {
+	cursor := regexp.MustCompile(`using usage_cursors_pkey.*\n.*`) // an account has only one
+	if found := whole.FindString(cursor.ReplaceAllString(plans.String(), "")); found != "" {
 		t.Errorf("a plan has %q:\n%s", found, &plans)
 	}
 }
