@@ -153,6 +153,8 @@ def complete(account: str, messages: list[Object]) -> str:
         text = message["display_text"] if is_bystander else describe(account, message)
         if message["is_group"] and role == "user":
             text = f"[From {message.get('name') or 'a member'}, {message['from'].split('@')[0]}]\n{text}"
+        elif message["is_group"]:
+            text = message.get("text") or text  # The model would imitate the line about its quote.
         if turns[-1]["role"] == role:
             turns[-1]["content"] += "\n" + text
         else:

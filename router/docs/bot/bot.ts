@@ -14,6 +14,7 @@ type Message = {
   name?: string | null
   is_group: boolean
   origin?: string
+  text?: string | null
   display_text: string
   reactions?: { from: string; from_me: boolean; emoji: string; timestamp: string }[]
   revoked?: object | null
@@ -155,7 +156,8 @@ async function complete(account: number, messages: Message[]): Promise<string> {
     const role = message.from_me ? 'assistant' : 'user'
     const speaker = message.is_group && role === 'user' ? `[From ${message.name || 'a member'}, ${message.from.split('@')[0]}]\n` : ''
     const isBystander = message.is_group && message.from !== messages[messages.length - 1].from // Their voice notes stay on the server.
-    const content = speaker + (isBystander ? message.display_text : await describe(account, message))
+    const ownWords = message.is_group && message.from_me && message.text // The model would imitate the line about its quote.
+    const content = ownWords || speaker + (isBystander ? message.display_text : await describe(account, message))
     const last = turns[turns.length - 1]
     if (last.role === role) last.content += '\n' + content
     else turns.push({ role, content })
