@@ -13,8 +13,6 @@ import (
 func TestSentMessageLeavesMemoryAndIsStillResent(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t)
-	fx.engine.node.KeepAlives.Min = time.Millisecond
-	fx.engine.node.KeepAlives.Max = 2 * time.Millisecond
 	acct := newFakeAccount(t)
 	s := fx.pair(acct)
 
@@ -26,7 +24,9 @@ func TestSentMessageLeavesMemoryAndIsStillResent(t *testing.T) {
 	}
 	fx.eventually("the reply", func() bool { acct.mu.Lock(); defer acct.mu.Unlock(); _, ok := acct.incoming[reply]; return ok })
 
-	fx.setFault(fault.Fault{Kind: fault.Away, Number: friend})
+	if err := fx.emu.SetFault(fault.Fault{Kind: fault.Away, Number: friend}); err != nil {
+		t.Fatal(err)
+	}
 	id := fx.mustSend(s, "second", account.Message{To: friend, Text: "hola"})
 	var chat types.JID
 	if err := acct.db.QueryRow("SELECT chat_jid FROM whatsmeow_retry_buffer WHERE message_id = $1", id).Scan(&chat); err != nil {
@@ -36,8 +36,14 @@ func TestSentMessageLeavesMemoryAndIsStillResent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
+	// The fast keep-alives stop before the session does, because whatsmeow has a data race if a response arrives while it disconnects.
+	fx.engine.node.KeepAlives.Min = time.Millisecond
+	fx.engine.node.KeepAlives.Max = 2 * time.Millisecond
+	keepAlives := s.conn.StartKeepAlives(t.Context(), client)
 	//lint:ignore SA1019 nothing else shows what whatsmeow holds
 	fx.eventually("the message to leave memory", func() bool { return client.DangerousInternals().GetRecentMessage(chat, id).IsEmpty() })
+	keepAlives.Stop()
 
 	if err := fx.emu.ForgetSessions(friend); err != nil {
 		t.Fatal(err)
