@@ -8900,7 +8900,7 @@ components:
       additionalProperties: false
       required: [to]
       properties:
-        to: {type: array, maxItems: 500, items: {type: string}, description: "The numbers, as people wrote them."}
+        to: {type: array, maxItems: 500, items: {type: [string, "null"]}, description: "The numbers, as people wrote them."}
         default_country: {anyOf: [{$ref: "#/components/schemas/DefaultCountry"}, {type: "null"}]}
         national: {type: [boolean, "null"], description: Reads a number without a plus as one of `default_country` wherever it can be.}
         forecast: {anyOf: [{$ref: "#/components/schemas/ForecastRequest"}, {type: "null"}]}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	"session-manager/node/account"
@@ -86,6 +87,9 @@ func readNumbers(f *api.Fields) []numberBody {
 
 	results := make([]numberBody, len(list))
 	for i, raw := range list {
+		if !jsonbody.IsNull(raw) && !strings.ContainsRune(`"-0123456789`, rune(raw[0])) { // null stands for an empty cell
+			f.Fail("to: item %d must be a string or a number", i+1)
+		}
 		results[i] = checkNumber(jsonbody.Literal(raw), country, national)
 	}
 	return results
