@@ -55,7 +55,7 @@ func (w *worker) recordGone(h *hook) {
 			w.log.Warn("holding an account's webhook events after 410 Gone", "webhook", h.ID, "cliente", c)
 		})
 	} else if w.disable(h) {
-		w.release(h, 0) // the count starts anew when the webhook is enabled
+		w.release(h, 0) // the count restarts when the webhook is enabled
 	}
 }
 
