@@ -2,6 +2,7 @@ package emulator
 
 import (
 	"context"
+	"database/sql"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -85,11 +86,16 @@ func openStore(t *testing.T, file string) *sqlstore.Container {
 		file = filepath.Join(t.TempDir(), "wa.db")
 	}
 	const pragmas = "?_pragma=foreign_keys(1)&_pragma=journal_mode(WAL)&_pragma=busy_timeout(5000)&_pragma=synchronous(OFF)"
-	c, err := sqlstore.New(t.Context(), "sqlite", "file:"+file+pragmas, nil)
+	db, err := sql.Open("sqlite", "file:"+file+pragmas)
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = c.Close() })
+	t.Cleanup(func() { testwait.CloseDB(t, db) })
+
+	c := sqlstore.NewWithDB(db, "sqlite", nil)
+	if err := c.Upgrade(t.Context()); err != nil {
+		t.Fatal(err)
+	}
 	return c
 }
 

@@ -46,6 +46,7 @@ func (f *fixture) startStockClient(file, number string) *stockClient {
 
 	db, err := sql.Open("sqlite", "file:"+file+"?_pragma=foreign_keys(1)&_pragma=journal_mode(WAL)&_pragma=busy_timeout(5000)")
 	f.must(err)
+	f.t.Cleanup(func() { testwait.CloseDB(f.t, db) })
 	db.SetMaxOpenConns(1)
 	container := sqlstore.NewWithDB(db, "sqlite", nil)
 	f.must(container.Upgrade(ctx))

@@ -18,6 +18,7 @@ import (
 
 	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/lib/autokey"
 	"session-manager/node/lib/notify"
 )
@@ -91,12 +92,7 @@ func newFakeAccount(t *testing.T) *fakeAccount {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() {
-		if last, err := db.Conn(context.Background()); err == nil { // taking the only connection stops all writes before cleanup
-			defer last.Close()
-		}
-		_ = db.Close()
-	})
+	t.Cleanup(func() { testwait.CloseDB(t, db) })
 	return &fakeAccount{container: sqlstore.NewWithDB(db, "sqlite3", nil), db: db,
 		sends: map[string]account.Send{}, incoming: map[string]account.Incoming{}}
 }

@@ -2,6 +2,7 @@
 package testwait
 
 import (
+	"database/sql"
 	"testing"
 	"time"
 )
@@ -32,4 +33,15 @@ func Eventually(t testing.TB, description string, condition func() bool) {
 		}
 		time.Sleep(min(max(waited/2, minPause), maxPause))
 	}
+}
+
+// CloseDB closes db and waits for the connections that are in use or still opening, which db.Close doesn't. whatsmeow's goroutines outlive
+// its client, and their SQLite connections would otherwise create files while the test's directory is being removed.
+func CloseDB(t testing.TB, db *sql.DB) {
+	t.Helper()
+	if err := db.Close(); err != nil {
+		t.Errorf("closing the database: %v", err)
+	}
+
+	Eventually(t, "the database's connections to close", func() bool { return db.Stats().OpenConnections == 0 })
 }
