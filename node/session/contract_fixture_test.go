@@ -19,6 +19,7 @@ import (
 	waLog "go.mau.fi/whatsmeow/util/log"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/store"
 	"session-manager/node/store/storetest"
 )
@@ -53,7 +54,14 @@ func newContract(t *testing.T, assumption, reliedOnBy string) *contract {
 	c.must(err)
 	c.friendLID = person.LID
 
-	c.stored, _ = storetest.Acquire(t, storetest.Open(t, storetest.NewSQLite(t), "n1"), 51, 1)
+	s := storetest.Open(t, storetest.NewSQLite(t), "n1")
+	t.Cleanup(func() {
+		_ = s.Close()
+		testwait.CloseDB(t, s.DB.Pool.Reads)
+		testwait.CloseDB(t, s.DB.Pool.DB)
+	})
+
+	c.stored, _ = storetest.Acquire(t, s, 51, 1)
 	c.device, err = c.stored.Container.Device(t.Context())
 	c.must(err)
 	c.device.Container = recordedContainer{c.device.Container, c}
