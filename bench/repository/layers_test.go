@@ -73,6 +73,8 @@ var layers = [][]string{
 
 	// HTTP and forwarding.
 	{"router/keys", "router/listener", "router/internal/console", "router/internal/jsonbody", "router/internal/markdown"},
+	{"router/docs", "deploy/docs"},
+	{"router/manual"},
 	{"router/call", "router/internal/form", "router/internal/quota", "router/internal/sse"},
 	{"router/peer", "router/internal/accesslog", "router/internal/cloud", "router/internal/mcp", "router/internal/rest"},
 	{"router/internal/oauth", "router/internal/suspension"},
@@ -219,7 +221,7 @@ func productPackages(t *testing.T) map[string]goPackage {
 
 var listPackages = sync.OnceValues(func() ([]byte, error) {
 	list := exec.Command("go", "list", "-f", `{{.ImportPath}};{{join .Imports " "}};{{join .Deps " "}};{{join .GoFiles " "}}`,
-		"./ring/...", "./node/...", "./router/...", "./cmd/session-manager/...")
+		"./ring/...", "./node/...", "./router/...", "./cmd/session-manager/...", "./deploy/docs")
 	list.Dir, list.Stderr = top, os.Stderr
 	return list.Output()
 })

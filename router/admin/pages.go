@@ -7,10 +7,11 @@ import (
 	"session-manager/node/codes"
 	"session-manager/router/call"
 	"session-manager/router/internal/console"
+	"session-manager/router/manual"
 )
 
-// pageRoutes returns the rows for the console at / and the API reference at /docs. The files that they load need no key, because the
-// pages themselves ask for it.
+// pageRoutes returns the rows for the console at /, the API reference at /docs and the manual. The files that they load need no key,
+// because the pages themselves ask for it.
 func pageRoutes(openAPI []byte) []call.Action {
 	public := func(name, route string, flags call.Flags, serve handlerFunc) call.Action {
 		return call.Action{Name: name, Route: route, Account: call.NoAccount, Flags: flags, Local: serve}
@@ -25,7 +26,25 @@ func pageRoutes(openAPI []byte) []call.Action {
 		public("page", "GET /link/{file}", 0, Assets(console.LinkPart)),
 		public("page", "GET /docs", 0, File("text/html; charset=utf-8", console.Docs)),
 		public("page", "GET /docs/{file}", 0, Assets(console.DocsPart)),
+		public("page", "GET /manual", 0, serveManual("")),
+		public("page", "GET /manual/{file...}", 0, serveManual("/")),
+		public("page", "GET /llms.txt", 0, listManual),
 	}
+}
+
+// serveManual returns the handler of "/manual" + separator + file. The relative links of /manual and /manual/ differ.
+func serveManual(separator string) handlerFunc {
+	serve := Assets(func(name string) (console.File, bool) { return manual.Part(separator + name) })
+
+	return func(ctx context.Context, req *call.Request) call.Response {
+		resp := serve(ctx, req)
+		resp.Policy = manual.Policy
+		return resp
+	}
+}
+
+func listManual(context.Context, *call.Request) call.Response {
+	return call.Response{Status: http.StatusOK, Type: manual.PlainText, Body: manual.List()}
 }
 
 // File returns a handler that serves fixed content.

@@ -45,7 +45,7 @@ func dependOnSources() error {
 		top = filepath.Dir(top)
 	}
 
-	for _, name := range []string{"go.mod", "bench", "cmd", "node", "ring", "router"} {
+	for _, name := range []string{"go.mod", "bench", "cmd", "deploy/docs", "node", "ring", "router"} {
 		if err := dependOn(filepath.Join(top, name)); err != nil {
 			return err
 		}

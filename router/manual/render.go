@@ -1,0 +1,38 @@
+package manual
+
+import (
+	"bytes"
+	_ "embed"
+	"html/template"
+	"slices"
+	"strings"
+	"sync"
+)
+
+//go:embed page.html
+var layoutSource string
+
+var layout = sync.OnceValue(func() *template.Template { return template.Must(template.New("page").Parse(layoutSource)) })
+
+// scrollable lets a keyboard scroll the elements that can be wider than the screen.
+var scrollable = strings.NewReplacer("<pre>", `<pre tabindex="0">`, "<table>", `<table tabindex="0">`)
+
+// render returns a page as HTML. root is the relative URL of the node's root.
+func render(page file, root string) []byte {
+	source := relink(page, root, file.browserURL)
+	d := parse(source)
+
+	// Writing to memory can't fail, and the tests render every page.
+	var content strings.Builder
+	_ = newMarkdown().Renderer().Render(&content, source, d.tree)
+
+	var out bytes.Buffer
+	_ = layout().Execute(&out, map[string]any{
+		"Root":     root,
+		"Title":    d.title(),
+		"PlainURL": root + page.plainURL(),
+		"Sections": slices.DeleteFunc(d.sections[1:], func(s section) bool { return s.Level > 2 }),
+		"Content":  template.HTML(scrollable.Replace(content.String())),
+	})
+	return out.Bytes()
+}
