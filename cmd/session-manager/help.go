@@ -21,6 +21,16 @@ var helpGroups = []kong.Group{
 	{Key: "logs", Title: "Logging and profiling"},
 }
 
+// commandGroups are the groups of commands, in the order in which the help shows them.
+var commandGroups = []kong.Group{
+	{Key: "run", Title: "Run nodes"},
+	{Key: "use", Title: "Accounts and messages"},
+	{Key: "operate", Title: "Operate a cluster"},
+	{Key: "data", Title: "Back up and move data"},
+	{Key: "secure", Title: "API keys and encryption"},
+	{Key: "about", Title: "About this program"},
+}
+
 // commandDoc is the help of a command.
 type commandDoc struct {
 	summary string // one line, for lists of commands
@@ -132,26 +142,40 @@ func printHelp(_ kong.HelpOptions, ctx *kong.Context) error {
 	if doc.details != "" {
 		fmt.Fprintf(&b, "\n%s\n", doc.details)
 	}
-	var arguments, commands [][]string
+
+	var arguments [][]string
 	for _, argument := range command.Positional {
 		arguments = append(arguments, []string{valueName(argument), valueDocOf(command, argument).text})
 	}
-	for _, child := range subcommands(command) {
-		commands = append(commands, []string{commandName(child), commandDocs[commandName(child)].summary})
-	}
 	writeHelpList(&b, "Arguments", arguments)
-	writeHelpList(&b, "Commands", commands)
+
+	for _, group := range commandGroups {
+		writeHelpList(&b, group.Title, commandRows(command, group.Key))
+	}
+
 	for _, group := range append(slices.Clone(helpGroups), kong.Group{Title: "Flags"}) {
 		writeHelpFlags(&b, command, group.Title, flagsInGroup(command, group.Key))
 	}
 	if command.Parent != nil {
 		writeHelpFlags(&b, ctx.Model.Node, "Global flags", ctx.Model.Flags)
 	}
-	if len(commands) > 0 {
-		b.WriteString("\nRun 'session-manager COMMAND --help' for a command's flags.\n")
+
+	if len(command.Children) > 0 {
+		b.WriteString("\nRun 'session-manager help COMMAND' for a command's flags.\n")
 	}
 	_, err := io.WriteString(ctx.Stdout, b.String())
 	return err
+}
+
+// commandRows returns the name and summary of each command below parent whose group has the given key.
+func commandRows(parent *kong.Node, key string) (rows [][]string) {
+	for _, command := range subcommands(parent) {
+		if group := command.ClosestGroup(); group != nil && group.Key == key {
+			name := commandName(command)
+			rows = append(rows, []string{name, commandDocs[name].summary})
+		}
+	}
+	return rows
 }
 
 // flagsInGroup returns the command's flags whose group has the given key. An empty key selects the flags without a group.

@@ -4,7 +4,9 @@ package main
 var commandDocs = map[string]commandDoc{
 	"": {"A self-hosted WhatsApp gateway that runs many accounts behind one HTTP API.", `Get started:
   session-manager serve --emulator    # try it without a phone
-  session-manager serve               # run a node against WhatsApp`},
+  session-manager serve               # run a node against WhatsApp
+
+Every node serves the manual at /manual, by default http://127.0.0.1:3001/manual.`},
 	"serve": {"Run a node.", `Examples:
   # Try it without a phone
   session-manager serve --emulator
@@ -22,7 +24,7 @@ var commandDocs = map[string]commandDoc{
     --peer-listen 10.0.0.1:7001 --gossip-listen 10.0.0.1:7946 --cluster-secret-file secret
 
 Flags can also be set in --config or in the environment: --node-name is SESSION_MANAGER_NODE_NAME.
-The manual has the details, in router/docs/flags.md.`},
+The manual has the details. Every node serves them at /manual/flags.`},
 	"pair":            {"Link an account to a phone by showing a QR code in the terminal.", ""},
 	"accounts":        {"List and control accounts.", ""},
 	"accounts list":   {"List all accounts.", "Requires a key that covers all accounts."},

@@ -57,6 +57,42 @@ func TestNoArgumentsPrintTheCommands(t *testing.T) {
 	}
 }
 
+func TestHelpListsEveryCommandInAGroup(t *testing.T) {
+	t.Parallel()
+	_, text := runCombined("--help")
+
+	for _, command := range subcommands(commandModel(t)) {
+		if n := strings.Count(text, "\n  "+commandName(command)+"  "); n != 1 {
+			t.Errorf("%q is listed %d times; it needs one of commandGroups", commandName(command), n)
+		}
+	}
+
+	for _, want := range []string{"\nRun nodes:\n  serve ", "\nAPI keys and encryption:\n  keys make ", " /manual"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the help lacks %q:\n%s", want, text)
+		}
+	}
+}
+
+func TestHelpCommandPrintsTheSameAsTheFlag(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"", "send", "keys", "keys make"} {
+		_, want := runCombined(strings.Fields(name + " --help")...)
+		if code, got := runCombined(strings.Fields("help " + name)...); code != 0 || got != want {
+			t.Errorf("help %s: exit code %d, and\n%s\nwant\n%s", name, code, got, want)
+		}
+	}
+}
+
+func TestHelpRejectsAnUnknownCommand(t *testing.T) {
+	t.Parallel()
+	for _, line := range []string{"help dance", "help keys dance"} {
+		if code, text := runCombined(strings.Fields(line)...); code != 2 || !strings.Contains(text, "unexpected argument dance") {
+			t.Errorf("%s: exit code %d, %s", line, code, text)
+		}
+	}
+}
+
 func TestManualListsCommandsAndFlags(t *testing.T) {
 	const commandsPage, flagsPage = top + "/router/docs/cli.md", top + "/router/docs/flags.md"
 	const flagHeader = "| Flag | Default | Description |\n|---|---|---|\n"

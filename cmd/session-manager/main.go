@@ -51,32 +51,38 @@ type cli struct {
 	Version kong.VersionFlag
 	Config  kong.ConfigFlag
 
-	Serve         serveCmd         `cmd:""`
-	Pair          pairCmd          `cmd:""`
-	Accounts      accountsCmd      `cmd:""`
-	Send          sendCmd          `cmd:""`
-	Events        eventsCmd        `cmd:""`
-	Webhooks      webhooksCmd      `cmd:""`
-	Selftest      selftestCmd      `cmd:""`
-	Status        statusCmd        `cmd:""`
-	Move          moveCmd          `cmd:""`
-	Drain         drainCmd         `cmd:""`
-	NewGeneration newGenerationCmd `cmd:""`
-	Backup        backupCmd        `cmd:""`
-	AcceptBackup  acceptBackupCmd  `cmd:""`
-	Resume        resumeCmd        `cmd:""`
-	Migrate       migrateCmd       `cmd:""`
-	Import        importCmd        `cmd:""`
-	Export        exportCmd        `cmd:""`
-	Health        healthCmd        `cmd:""`
-	Cluster       clusterCmd       `cmd:""`
-	Keys          keysCmd          `cmd:""`
-	StoreKey      storeKeyCmd      `cmd:""`
-	Encrypt       encryptCmd       `cmd:""`
-	Decrypt       decryptCmd       `cmd:""`
-	ShowVersion   versionCmd       `name:"version" cmd:""`
-	Licenses      licensesCmd      `cmd:""`
-	Judge         crashWatcherCmd  `cmd:"" hidden:""`
+	Serve   serveCmd   `cmd:"" group:"run"`
+	Cluster clusterCmd `cmd:"" group:"run"`
+
+	Pair     pairCmd     `cmd:"" group:"use"`
+	Accounts accountsCmd `cmd:"" group:"use"`
+	Send     sendCmd     `cmd:"" group:"use"`
+	Events   eventsCmd   `cmd:"" group:"use"`
+	Webhooks webhooksCmd `cmd:"" group:"use"`
+	Selftest selftestCmd `cmd:"" group:"use"`
+
+	Status        statusCmd        `cmd:"" group:"operate"`
+	Health        healthCmd        `cmd:"" group:"operate"`
+	Move          moveCmd          `cmd:"" group:"operate"`
+	Drain         drainCmd         `cmd:"" group:"operate"`
+	NewGeneration newGenerationCmd `cmd:"" group:"operate"`
+
+	Backup       backupCmd       `cmd:"" group:"data"`
+	AcceptBackup acceptBackupCmd `cmd:"" group:"data"`
+	Resume       resumeCmd       `cmd:"" group:"data"`
+	Migrate      migrateCmd      `cmd:"" group:"data"`
+	Import       importCmd       `cmd:"" group:"data"`
+	Export       exportCmd       `cmd:"" group:"data"`
+
+	Keys     keysCmd     `cmd:"" group:"secure"`
+	StoreKey storeKeyCmd `cmd:"" group:"secure"`
+	Encrypt  encryptCmd  `cmd:"" group:"secure"`
+	Decrypt  decryptCmd  `cmd:"" group:"secure"`
+
+	ShowVersion versionCmd  `name:"version" cmd:"" group:"about"`
+	Licenses    licensesCmd `cmd:"" group:"about"`
+
+	Judge crashWatcherCmd `cmd:"" hidden:""`
 }
 
 // streams holds a command's standard output and standard error.
@@ -106,6 +112,9 @@ func run(args []string, out, errOut io.Writer) int {
 	if len(args) == 0 {
 		args, parser.Stdout = []string{"--help"}, errOut
 		parser.Exit = func(int) { exited = 2 }
+	}
+	if args[0] == "help" {
+		args = append([]string{"--help"}, args[1:]...) // at the end, it could become a flag's value or a message's text
 	}
 
 	if err := parse.CheckEncoding("an argument", strings.Join(args, " ")); err != nil { // the parser would silently replace the bytes
