@@ -28,7 +28,7 @@ func (f *fixture) damageTable(path, table string) {
 
 func TestDamagedSQLitePageIsReported(t *testing.T) {
 	t.Parallel()
-	const advice = "deploy/docs/backups.md#recover"
+	const advice = "'session-manager manual backups'"
 	dir := t.TempDir()
 	f := startCluster(t, 1, cluster.Options{Nodes: 1, Embedded: true, StoreDir: dir}).withOutbox()
 	_, err := f.node.Terminate(waitCtx(t))

@@ -24,7 +24,7 @@ Every node serves the manual at /manual, by default http://127.0.0.1:3001/manual
     --peer-listen 10.0.0.1:7001 --gossip-listen 10.0.0.1:7946 --cluster-secret-file secret
 
 Flags can also be set in --config or in the environment: --node-name is SESSION_MANAGER_NODE_NAME.
-The manual has the details. Every node serves them at /manual/flags.`},
+Run 'session-manager manual flags' for the details.`},
 	"pair":            {"Link an account to a phone by showing a QR code in the terminal.", ""},
 	"accounts":        {"List and control accounts.", ""},
 	"accounts list":   {"List all accounts.", "Requires a key that covers all accounts."},
@@ -74,6 +74,7 @@ Examples:
 	"encrypt":          {"Encrypt the credentials and secrets in an existing database.", encryptHelp},
 	"decrypt":          {"Turn off the encryption of the database.", decryptHelp},
 	"version":          {"Print the version.", ""},
+	"manual":           {"Print a page of the manual.", "A running node also serves the manual at /manual, with a search."},
 	"licenses":         {"Print the license notices of all components.", ""},
 }
 
@@ -186,6 +187,8 @@ var valueDocs = map[string]valueDoc{
 	"drain NODE":   {"", "Name of the node.", ""},
 	"drain --undo": {"", "Let the node run accounts again.", ""},
 	"drain --wait": {"DURATION", "How long to wait until the node has no accounts. 0 returns immediately.", ""},
+
+	"manual PAGE": {"", "Name of the page, such as backups. Omit it for the table of contents.", ""},
 
 	"new-generation --yes":        {"", "Confirm that all accounts will briefly disconnect.", ""},
 	"backup FILE":                 {"", "A file that doesn't exist yet, or - for standard output.", ""},

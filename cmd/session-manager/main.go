@@ -79,6 +79,7 @@ type cli struct {
 	Encrypt  encryptCmd  `cmd:"" group:"secure"`
 	Decrypt  decryptCmd  `cmd:"" group:"secure"`
 
+	Manual      manualCmd   `cmd:"" group:"about"`
 	ShowVersion versionCmd  `name:"version" cmd:"" group:"about"`
 	Licenses    licensesCmd `cmd:"" group:"about"`
 

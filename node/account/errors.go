@@ -122,7 +122,7 @@ var (
 	// ErrStoreUnavailable, because code handles both alike and only the message differs.
 	ErrStoreFailed error = storeFailed{codes.StoreFailed.New("database query failed")}
 	// ErrStoreDamaged means that the SQLite file is damaged. A statement that finds the damage also fails with ErrStoreFailed.
-	ErrStoreDamaged = errors.New("the database is damaged; restore a backup: see deploy/docs/backups.md#recover")
+	ErrStoreDamaged = errors.New("the database is damaged; restore a backup: see 'session-manager manual backups'")
 	// ErrValueRejected means that the database rejected a value. Nothing was written.
 	ErrValueRejected = errors.New("the database rejected a value")
 	// ErrCorrupt means that the account's stored credentials cannot be read.

@@ -40,7 +40,7 @@ func ExplainDataPermission(path string, err error) error {
 		return err
 	}
 	return fmt.Errorf("%w. The data directory must belong to the node's user: as root, run chown -R %d:%d %s (for a container's volume, "+
-		"see deploy/docs/docker.md)", err, os.Geteuid(), os.Getegid(), path)
+		"see 'session-manager manual docker')", err, os.Geteuid(), os.Getegid(), path)
 }
 
 func freeBytes(path string) (uint64, error) {
