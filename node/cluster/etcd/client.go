@@ -12,6 +12,7 @@
 //	moves/<cliente>        the node that an operator chose for the account
 //	drains/<node>          "drain" if an operator has drained the node
 //	told/<topic>           a version that changes when the topic (webhooks) changes in the store
+//	activity               the recent joins, losses and drains, as JSON; only for display
 //	secret/agreed          the secret of nodes without a secret file, 32 bytes in hex
 //	secret/fingerprints    fingerprints of the secrets in use; a node that shares none exits with code 2
 //

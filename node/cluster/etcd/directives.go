@@ -41,20 +41,24 @@ func (c *Client) putDirective(ctx context.Context, key, value string) error {
 	return call.outcome(err)
 }
 
-// directives holds the current directives and notifications.
+// directives holds the current directives, notifications and activity.
 type directives struct {
 	targets  map[ownership.Cliente]string
 	drains   map[string]bool
 	versions map[string][]string // by topic; see notify.go
+	activity string              // see activity.go
 }
 
 func newDirectives() directives {
 	return directives{targets: make(map[ownership.Cliente]string), drains: make(map[string]bool), versions: make(map[string][]string)}
 }
 
-// apply records a key's value, which is empty if the key was deleted. It reports whether the key is a directive or a
-// notification.
-func (d directives) apply(key, value string) bool {
+// apply records a key's value, which is empty if the key was deleted. It reports whether the key is one that d holds.
+func (d *directives) apply(key, value string) bool {
+	if key == activityKey {
+		d.activity = value
+		return true
+	}
 	if number, ok := strings.CutPrefix(key, "moves/"); ok {
 		c, err := ownership.ParseCliente(number)
 		switch {

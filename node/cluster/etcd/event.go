@@ -2,6 +2,7 @@ package etcd
 
 import (
 	"sync"
+	"sync/atomic"
 
 	"session-manager/node/ownership"
 )
@@ -32,6 +33,8 @@ type eventQueue struct {
 	stop chan struct{}
 	done chan struct{}
 
+	observer atomic.Pointer[func([]Event)] // see View.Observe
+
 	mu      sync.Mutex // guards pending
 	pending []Event
 }
@@ -46,6 +49,10 @@ func (q *eventQueue) add(events []Event) {
 	if len(events) == 0 {
 		return
 	}
+	if observe := q.observer.Load(); observe != nil {
+		(*observe)(events)
+	}
+
 	q.mu.Lock()
 	q.pending = append(q.pending, events...)
 	q.mu.Unlock()

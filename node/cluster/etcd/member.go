@@ -26,6 +26,7 @@ type Member struct {
 
 	Release       string `json:"release,omitempty"` // the program's version, which 1.0 doesn't publish
 	KeepsRollback bool   `json:"keep_rollback,omitempty"`
+	PID           int    `json:"pid,omitempty"` // only if the console controls an emulator
 
 	PeerTLS PeerTLS `json:"peer_tls,omitempty"` // "": unknown
 	PeerCAs string  `json:"peer_cas,omitempty"` // fingerprints of the trusted CAs, separated by spaces

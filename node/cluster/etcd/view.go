@@ -133,6 +133,10 @@ func (v *View) Synced() bool { return v.Age() < v.client.timing.Renew+v.client.t
 // Events returns the channel of changes, in order. Its queue is unbounded, so the caller must keep reading it.
 func (v *View) Events() <-chan Event { return v.events.out }
 
+// Observe sets the one function that gets each later batch of events, without waiting for the reader of Events. The function runs on the
+// watch's goroutine, so it must not block.
+func (v *View) Observe(observe func([]Event)) { v.events.observer.Store(&observe) }
+
 // broadcast wakes the goroutines that wait for a change. The caller holds v.mu.
 func (v *View) broadcast() {
 	close(v.changed)
