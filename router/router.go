@@ -85,7 +85,7 @@ type Config struct {
 	Files       media.Files      // provides the files of messages
 	Limits      Limits
 	PublicURL   string // the base URL for callers; if empty, it is derived from each request
-	Emulator    string // host and port of the emulator that this node has started; usually empty
+	Emulator    string // host and port of the emulator whose phones the console controls; usually empty
 	// DefaultCliente is the account for requests without X-Cliente-Id, unless their key implies one. If it is 0, they are rejected.
 	DefaultCliente ownership.Cliente
 	// MaxReconnections is the value of max_reconnection_attempts in responses.

@@ -17,7 +17,7 @@ import (
 const (
 	nodes          = 3
 	firstAccount   = ownership.Cliente(51) // the account in the API contract's examples
-	friend         = "5491122220000"       // the phone that all accounts chat with
+	friend         = "5491100000001"       // the phone that all accounts chat with; the console's Ana
 	runTimeout     = 3 * time.Minute       // for all steps together
 	stepTimeout    = 60 * time.Second
 	arrivalTimeout = stepTimeout / 2 // for a sent text to appear on the phone
@@ -146,6 +146,8 @@ func (d *demo) keepRunning(ctx context.Context) {
 	d.report.line("\nthe cluster runs until you press Ctrl-C:")
 	d.cluster.PrintAddresses(d.o.Out)
 	a := d.exampleAccount()
+	d.report.line("    see the failover:  %s/#/cluster", d.runningURL())
+	d.report.line("    play both sides of a chat, and kill its owner:  %s/#/accounts/%s/inbox/%s", d.runningURL(), a.cliente, friend)
 	d.report.line("    try:  curl -H 'X-Cliente-Id: %s' %s/status\n", a.cliente, d.runningURL())
 	<-ctx.Done()
 }

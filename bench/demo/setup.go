@@ -22,7 +22,7 @@ const pairConcurrency = 4
 func (d *demo) start(ctx context.Context, f *figures) error {
 	c, err := cluster.Start(ctx, cluster.Options{
 		Nodes: nodes, BinDir: d.o.BinDir, Store: d.o.Store, Emulator: true, RefreshCodes: true, Log: d.o.Log,
-		NodeArgs: []string{cluster.AllowPrivate},
+		NodeArgs: []string{cluster.AllowPrivate, "--emulator-console"},
 	})
 	if err != nil {
 		return err

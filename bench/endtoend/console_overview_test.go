@@ -68,15 +68,21 @@ func TestConsoleDrainsANodeAndShowsAFailover(t *testing.T) {
 	f.waitNodesRecorded(3)
 	b := f.browse(shown, "/#/cluster")
 	b.waitText("health", "The cluster is healthy")
+	f.must(lost.Pause())
+	b.waitText("log", lost.Name()+" lost contact with the cluster; its ")
+	b.waitText("log", " back within about ")
 	lost.Kill()
-	b.waitText("log", " +") // another node has gained accounts
-	b.waitText("log", lost.Name()+" is down")
 	b.waitText("health", lost.Name()+" is down")
 
 	b.confirmNodeAction(shown, "Drain")
-	b.waitText("log", shown.Name()+": Drained")
+	b.waitText("log", shown.Name()+" was drained")
 	b.clickButton(nodeRow(shown), "Return to service")
-	b.waitText("log", shown.Name()+": In service")
+	b.waitText("log", shown.Name()+" returned to service")
+
+	// The restarted node has seen none of this.
+	f.must(lost.Start(waitCtx(t)))
+	b = b.newTab(lost.URL() + "/#/cluster")
+	b.waitText("log", " back within about ")
 }
 
 // Requests to a frozen node hang instead of failing, so the console must notice the age of its data.

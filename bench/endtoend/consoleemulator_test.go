@@ -13,6 +13,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/process"
 	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/testwait"
@@ -68,6 +69,30 @@ func TestConsolePlaysBothSidesInFiveClicks(t *testing.T) {
 	b.waitScript(`document.querySelector("#messages img")?.naturalWidth > 0`)
 	b.run(chromedp.Click("#contact-voice"))
 	b.waitText("messages", "0:02")
+}
+
+func TestConsoleOfAnEmulatedClusterShowsHowToKillTheOwner(t *testing.T) {
+	testbin.Full(t)
+	t.Parallel()
+	f := startCluster(t, 0, cluster.Options{Nodes: 2, RefreshCodes: true, NodeArgs: []string{"--emulator-console"}})
+	b := f.browse(f.Nodes()[0], "/")
+	b.run(chromedp.Click("#link-emulated"), chromedp.SendKeys("#contact-text", "Before the kill"+kb.Enter))
+	b.waitText("messages", "Before the kill")
+
+	owner := f.owner(51)
+	b = b.newTab(owner.URL() + "/#/accounts/51/inbox/5491100000001")
+	b.run(chromedp.Click("#try-failover"), chromedp.Click("#other-console"), chromedp.WaitNotPresent("#failover"))
+	b.run(chromedp.Click("#try-failover"))
+	b.waitText("kill-command", fmt.Sprint("kill -9 ", owner.PID()))
+
+	owner.Kill()
+	b.waitText("failover", "its account was back")
+	b.waitText("failover", "no other node is left")
+	b.run(chromedp.Click("#failover .dialog-close"), chromedp.SendKeys("#contact-text", "After the kill"+kb.Enter))
+	b.waitText("messages", "After the kill")
+
+	b.open("#/cluster")
+	b.waitText("log", "its account was back")
 }
 
 func TestConsoleExplainsANumberWithoutAnEmulatedPhone(t *testing.T) {
@@ -182,7 +207,7 @@ func TestEmulatorRoutesCheckKeysAndInput(t *testing.T) {
 	}
 }
 
-// A node that was merely pointed at an emulator hasn't started it.
+// A node that was merely pointed at an emulator behaves as with the real WhatsApp.
 func TestOtherNodesHaveNoEmulatorRoutes(t *testing.T) {
 	t.Parallel()
 	f, ops := startAccountWithKeys(t, 51)
@@ -195,5 +220,8 @@ func TestOtherNodesHaveNoEmulatorRoutes(t *testing.T) {
 	}
 	if got := requestEmulated(t, url, ops.APIKey, "51", "GET /key", ""); strings.Contains(got, "emulator") {
 		t.Errorf("got %s, so the console would show its banner", got)
+	}
+	if got := requestEmulated(t, url, ops.APIKey, "51", "GET /cluster", ""); !strings.HasPrefix(got, "200") || strings.Contains(got, `"pid"`) {
+		t.Errorf("got %s, want nodes without process IDs", got)
 	}
 }

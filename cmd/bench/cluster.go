@@ -32,6 +32,9 @@ func (c *clusterCommand) Run(ctx context.Context, log *slog.Logger) error {
 	if c.Keys != "" {
 		args = append(args, "--api-keys-file", c.Keys)
 	}
+	if c.Emulator {
+		args = append(args, "--emulator-console")
+	}
 	running, err := cluster.Start(ctx, cluster.Options{
 		Nodes: c.Nodes, BinDir: c.BinDir, Store: c.Store, Emulator: c.Emulator, Log: log,
 		NodeArgs: args,
@@ -40,8 +43,8 @@ func (c *clusterCommand) Run(ctx context.Context, log *slog.Logger) error {
 		return err
 	}
 	if c.Emulator {
-		for _, phone := range []string{cluster.NumberOf(51), recipient} {
-			if _, err := running.Emulator.AddPhone(ctx, phone, ""); err != nil {
+		for phone, name := range map[string]string{cluster.NumberOf(51): "Account 51", recipient: "Ana"} {
+			if _, err := running.Emulator.AddPhone(ctx, phone, name); err != nil {
 				return errors.Join(err, running.Close())
 			}
 		}
@@ -68,7 +71,8 @@ func (c *clusterCommand) printExamples(w io.Writer, url, emulator string) {
 	if !c.Emulator {
 		return
 	}
-	fmt.Fprintf(w, "Link the account by scanning its QR code with an emulated phone, then send a message:\n")
+	fmt.Fprintf(w, "Open %s, and choose \"Link an emulated phone\" to play both sides of a chat and try a failover.\n", url)
+	fmt.Fprintf(w, "Or link the account by scanning its QR code with an emulated phone, then send a message:\n")
 	fmt.Fprintf(w, "    curl -s %s %s/qr-code | curl %s/phones/%s/scan -d @-\n", headersFor(51), url, emulator, first)
 	fmt.Fprintf(w, "    curl %s %s/send -d '{\"to\":%q,\"message\":\"hola\"}'\n", headersFor(51), url, recipient)
 	fmt.Fprintf(w, "    curl %s/phones/%s/inbox\n", emulator, recipient)

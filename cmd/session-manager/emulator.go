@@ -200,7 +200,7 @@ func (e *emulator) Close() {
 // attach points a node at the emulator and its temporary directory. The node prints instructions to out when it is ready.
 func (e *emulator) attach(o *app.Options, out io.Writer) {
 	o.Data = filepath.Join(e.dir, "data")
-	o.OwnEmulator = e.address
+	o.ConsoleEmulator = e.address
 	o.WhatsAppEndpoint = "ws://" + e.address + "/ws/chat"
 	o.WhatsAppRootKey = e.rootKey
 

@@ -43,6 +43,7 @@ func TestBadConfiguration(t *testing.T) {
 		"--store-key-file":          {"--store-key-file", short},
 		"--store-connections":       {"--store-connections", "1001"},
 		"--whatsapp-root-key":       {"--whatsapp-endpoint", "ws://127.0.0.1:1/ws/chat", "--whatsapp-root-key", "abc"},
+		"console: requires":         {"--emulator-console"},
 		"key: requires":             {"--whatsapp-root-key", strings.Repeat("a", 64)},
 		"--whatsapp-endpoint":       {"--whatsapp-endpoint", "http://x", "--whatsapp-root-key", strings.Repeat("a", 64)},
 		"--whatsapp-version":        {"--whatsapp-version", "1045649367"},

@@ -61,6 +61,7 @@ type serveCmd struct {
 
 	Emulator         bool          `group:"whatsapp" env:"-"`
 	EmulatorListen   string        `group:"whatsapp" env:"-"`
+	EmulatorConsole  bool          `group:"whatsapp" env:"-"`
 	SendPace         time.Duration `group:"whatsapp" default:"0s"`
 	Proxy            string        `group:"whatsapp"`
 	ProxyPrivate     *bool         `group:"whatsapp" name:"proxy-allow-private" negatable:""`
@@ -287,6 +288,9 @@ func (c *serveCmd) configureWhatsApp(o *app.Options) error {
 		if c.WhatsappRootKey != "" {
 			return errors.New("--whatsapp-root-key: requires --whatsapp-endpoint")
 		}
+		if c.EmulatorConsole {
+			return errors.New("--emulator-console: requires --whatsapp-endpoint")
+		}
 		return nil
 	}
 	u, err := url.Parse(c.WhatsappEndpoint)
@@ -303,6 +307,13 @@ func (c *serveCmd) configureWhatsApp(o *app.Options) error {
 		return errors.New("--whatsapp-root-key: expected the 64 hex digits that the emulator prints")
 	}
 	o.WhatsAppRootKey = key
+
+	if c.EmulatorConsole {
+		if !isLoopback(u.Host) { // the console's kill command assumes that all nodes share a machine
+			return errors.New("--emulator-console: --whatsapp-endpoint must have a loopback address and a port")
+		}
+		o.ConsoleEmulator = u.Host
+	}
 	return nil
 }
 

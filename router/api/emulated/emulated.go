@@ -1,5 +1,7 @@
-// Package emulated has the routes with which the console plays the phones of "serve --emulator". A node has them only in that mode, and
-// they reach only the emulator that it has started. Each request concerns one account, so API keys apply as on any other route.
+// Package emulated has the routes with which the console plays the emulator's phones. A node has them only with --emulator or
+// --emulator-console, and they reach only its own emulator.
+//
+// Each request concerns one account, so API keys apply as on any other route.
 package emulated
 
 import (
@@ -43,10 +45,7 @@ func Routes(base *api.Handler, address string) []call.Action {
 
 // link scans the account's QR code with an emulated phone, and responds when the account is READY.
 func (h handler) link(ctx context.Context, req *call.Request) call.Response {
-	qr := h.api.Forward(&call.Request{
-		Action: h.api.ActionByNumber(api.SessionQRNumber), Cliente: req.Cliente, Args: []call.Arg{{Name: "format", Value: "raw"}},
-		RequestID: req.RequestID, Deadline: req.Deadline,
-	})
+	qr := h.qrCode(req)
 	if qr.Status != http.StatusOK {
 		return qr
 	}
@@ -59,7 +58,7 @@ func (h handler) link(ctx context.Context, req *call.Request) call.Response {
 	if err := h.checkPhone(ctx, req.Grant, number); err != nil {
 		return rest.RejectError(h.api.Log, req, err)
 	}
-	if err := h.phones.act(ctx, number, "Account "+req.Cliente.String(), "scan", object{"qr": string(qr.Body)}); err != nil {
+	if err := h.scan(ctx, req, number, qr); err != nil {
 		return rest.RejectError(h.api.Log, req, err)
 	}
 
@@ -75,7 +74,32 @@ func (h handler) link(ctx context.Context, req *call.Request) call.Response {
 	}
 }
 
-const readyInterval = 100 * time.Millisecond
+const (
+	readyInterval = 100 * time.Millisecond
+	maxScans      = 20
+)
+
+func (h handler) qrCode(req *call.Request) call.Response {
+	return h.api.Forward(&call.Request{
+		Action: h.api.ActionByNumber(api.SessionQRNumber), Cliente: req.Cliente, Args: []call.Arg{{Name: "format", Value: "raw"}},
+		RequestID: req.RequestID, Deadline: req.Deadline,
+	})
+}
+
+// scan makes a phone scan the code. It retries with the current code, because the demo's emulator replaces the first, as WhatsApp may.
+func (h handler) scan(ctx context.Context, req *call.Request, number string, qr call.Response) error {
+	for scans := 1; ; scans++ {
+		err := h.phones.act(ctx, number, "Account "+req.Cliente.String(), "scan", object{"qr": string(qr.Body)})
+		if err == nil || scans == maxScans || ctx.Err() != nil {
+			return err
+		}
+
+		time.Sleep(readyInterval)
+		if qr = h.qrCode(req); qr.Status != http.StatusOK {
+			return err
+		}
+	}
+}
 
 var errForeignPhone = codes.Forbidden.New("that phone belongs to an account that this API key doesn't cover")
 

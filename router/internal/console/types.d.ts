@@ -13,7 +13,7 @@ interface Me {
   accounts: string[];
   /** Whether the key is limited to certain chats. Most routes reject such a key. */
   isChatLimited: boolean;
-  /** Whether the node runs with --emulator, so that the console can play the phones. */
+  /** Whether the node runs with --emulator or --emulator-console, so that the console can play the phones. */
   isEmulated: boolean;
   /** Reports whether the key has a scope. */
   may(scope: string): boolean;

@@ -11,6 +11,7 @@ import (
 	"session-manager/cmd/session-manager/internal/redundancy"
 	"session-manager/node/batches"
 	"session-manager/node/chatwoot"
+	"session-manager/node/cluster/activity"
 	"session-manager/node/cluster/claims"
 	"session-manager/node/cluster/etcd"
 	"session-manager/node/cluster/etcd/local"
@@ -66,6 +67,7 @@ type app struct {
 	detector   *takeover.Detector
 	health     *health
 	redundancy *redundancy.Monitor
+	activity   *activity.Recorder
 	grace      *takeover.Grace
 	directory  *placement.Directory
 
@@ -135,6 +137,7 @@ func (a *app) startLoops() {
 		a.detector.Run, a.health.Run, a.handleReloads, a.dispatcher.Run, a.outbox.Run, a.offline.Run, a.monitorWhatsApp,
 		newExpectedCounter(a.registry, a.store.Accounts.CountExpected).Run, a.watchLostKeys, a.store.Traffic.Run,
 		a.store.Eraser.Run, a.store.Index.Run, a.search.Run, a.watchErasures, a.keepNodeRecord, a.redundancy.Run, a.storeMetrics.Run,
+		a.activity.Run,
 	} {
 		a.loops.Go(func() { loop(ctx) })
 	}

@@ -4,9 +4,11 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"os"
 	"time"
 
 	"session-manager/cmd/session-manager/internal/redundancy"
+	"session-manager/node/cluster/activity"
 	"session-manager/node/cluster/claims"
 	"session-manager/node/cluster/etcd"
 	"session-manager/node/cluster/liveness"
@@ -102,12 +104,20 @@ func (a *app) buildOwnership(public, peerAddress string) {
 		Timing: o.Timing, Schedule: tick.Second(), Etcd: a.etcd, Store: a.store.Heartbeats, Keeper: a.keeper,
 		Record: etcd.Member{
 			Name: o.Name, Incarnation: a.process.Incarnation, Address: peerAddress, Gossip: a.gossip.Addr(), Public: public, Wire: peer.Wire,
-			PeerTLS: o.PeerTLSStep, Version: migrations.Version, Release: o.Version, KeepsRollback: o.KeepRollback,
+			PeerTLS: o.PeerTLSStep, Version: migrations.Version, Release: o.Version, KeepsRollback: o.KeepRollback, PID: o.publishedPID(),
 		},
 		PeerCAs: o.peerCAs,
 		Bind:    a.binding.Bind, WasMine: a.data.WasMine, Members: a.view.Members, Exit: func() { o.Exit(ExitStuck) },
 		Reason: a.reason, Metrics: a.leaseMetrics, Log: o.Log,
 	})
+}
+
+// publishedPID returns the process ID with which an emulated cluster's console shows how to kill this node, or 0 on any other node.
+func (o Options) publishedPID() int {
+	if o.ConsoleEmulator == "" {
+		return 0
+	}
+	return os.Getpid()
 }
 
 // buildPlacement builds the components that decide where accounts belong and the loops that move them there, along with
@@ -148,8 +158,13 @@ func (a *app) buildPlacement() {
 	a.health.registerMetrics(a.registry)
 }
 
-// buildMonitoring builds the components that only report: on the cluster's redundancy, the database and its backup.
+// buildMonitoring builds the components that only report: on the cluster's activity and redundancy, the database and its backup.
 func (a *app) buildMonitoring() {
+	a.activity = activity.NewRecorder(activity.Config{
+		Incarnation: a.process.Incarnation, Timing: a.opts.Timing, Etcd: a.etcd, View: a.view, Exits: a.detector,
+		Accounts: a.store.Accounts.Among,
+		MayShare: func() bool { return a.localEtcd == nil && a.keeper.Lease() != nil && a.leaser.Barred() == nil },
+	})
 	a.redundancy = redundancy.NewMonitor(a.redundancyFacts, a.registry, a.opts.Log)
 	a.storeMetrics = database.NewMetrics(a.store.DB.Pool, a.registry)
 	registerBackupMetrics(a.registry, a.opts.Data)

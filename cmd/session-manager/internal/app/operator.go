@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"session-manager/cmd/session-manager/internal/redundancy"
+	"session-manager/node/cluster/activity"
 	"session-manager/node/cluster/etcd"
 	"session-manager/node/cluster/liveness"
 	"session-manager/node/ownership"
@@ -24,6 +25,7 @@ type clusterInfo struct {
 	Redundancy redundancy.Report `json:"redundancy"`
 	Rollback   *rollbackInfo     `json:"rollback,omitempty"` // nil while the node starts
 	Backup     *backupInfo       `json:"backup,omitempty"`   // nil without a backup container
+	Activity   []activity.Entry  `json:"activity,omitempty"` // empty while the node starts
 }
 
 // selfInfo describes the responding node, including details that /readyz and /health hide from unauthenticated callers.
@@ -47,6 +49,7 @@ type nodeInfo struct {
 
 	Version      string `json:"version"`
 	KeepRollback bool   `json:"keep_rollback"`
+	PID          int    `json:"pid,omitempty"`
 }
 
 type ringInfo struct {
@@ -78,7 +81,7 @@ func (a *app) clusterInfo() clusterInfo {
 	}
 	info := clusterInfo{
 		Nodes: []nodeInfo{}, Ring: ringInfo{Members: a.placement.RingMembers(), Revision: a.view.Revision()}, Troubles: a.troubles(),
-		Redundancy: a.redundancy.Report(), Rollback: a.rollbackInfo(),
+		Redundancy: a.redundancy.Report(), Rollback: a.rollbackInfo(), Activity: a.activity.List(),
 	}
 	for _, m := range a.view.Members() {
 		if text := liveness.Describe(m); text != "" && m.Name != a.opts.Name {
@@ -110,7 +113,7 @@ func (a *app) nodeInfo(m etcd.Member, owned int, alive bool) nodeInfo {
 	return nodeInfo{
 		Name: m.Name, State: m.State, Address: m.Public, PeerAddress: m.Address, Incarnation: m.Incarnation,
 		Alive: alive, Sessions: sessions, Owned: owned, VouchedBy: vouchedBy,
-		Version: cmp.Or(m.Release, migrations.ReleaseOf(m.Version)), KeepRollback: m.KeepsRollback,
+		Version: cmp.Or(m.Release, migrations.ReleaseOf(m.Version)), KeepRollback: m.KeepsRollback, PID: m.PID,
 	}
 }
 

@@ -81,7 +81,7 @@ type Options struct {
 	PeerTLSStep etcd.PeerTLS // defaults to require if PeerTLS is set
 
 	WhatsAppEndpoint string             // ws://host:port/ws/chat of an emulator; empty for the real WhatsApp
-	OwnEmulator      string             // host:port of that emulator if this process has started it; the console then controls its phones
+	ConsoleEmulator  string             // host:port of that emulator if the console may control its phones
 	WhatsAppRootKey  []byte             // the emulator's root key, 32 bytes
 	WebVersion       webversion.Version // WhatsApp Web version; defaults to the newest known
 	DeviceName       string             // what the phone shows under "linked devices"

@@ -120,7 +120,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		Converters:       o.Media.Converters,
 		PublicURL:        o.PublicURL,
 		OAuthCallbacks:   o.OAuthCallbacks,
-		Emulator:         o.OwnEmulator,
+		Emulator:         o.ConsoleEmulator,
 		DefaultCliente:   o.DefaultCliente,
 		MaxReconnections: session.MaxReconnections, Person: session.ParsePerson, Chat: address.Parse,
 	})

@@ -1,47 +1,58 @@
-// A log of the changes that this page has seen.
-import {formatClock, formatCount} from "../lib/format.js";
+// The cluster's recent joins, losses and drains.
+import {formatCount, formatTime} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
-import {html, useEffect, useRef, useState} from "../lib/preact.js";
+import {html} from "../lib/preact.js";
 import {Card, Time} from "../lib/ui.js";
-import {stateName} from "./nodes.js";
 
-/** @typedef {import("./nodes.js").Row} Row */
+/** @import {ClusterActivity as Entry} from "#api" */
 
-const maxEntries = 100;
-
-/** changes describes the differences between two lists of nodes. @param {Row[]} before @param {Row[]} now */
-function changes(before, now) {
-  const texts = [], moves = [];
-  for (const {name: node, alive, state, owned} of now) {
-    const was = before.find(b => b.name === node);
-    if (!was && alive) texts.push(t("{node} joined the cluster", {node}));
-    else if (was?.alive !== alive) texts.push(alive ? t("{node} is back up", {node}) : t("{node} is down", {node}));
-    else if (alive && was.state !== state) texts.push(`${node}: ${stateName(state)}`);
-    const delta = owned - (was?.owned ?? 0);
-    if (delta) moves.push(`${node} ${delta > 0 ? "+" : "−"}${formatCount(Math.abs(delta))}`);
+/** @param {Entry} entry */
+function change({kind, node}) {
+  switch (kind) {
+    case "joined": return t("{node} joined the cluster", {node});
+    case "left": return t("{node} shut down", {node});
+    case "failed": return t("{node} failed", {node});
+    case "lost": return t("{node} lost contact with the cluster", {node});
+    case "drained": return t("{node} was drained", {node});
+    case "resting": return t("{node} stopped accepting accounts", {node});
+    case "cutoff": return t("{node} was isolated from the database or WhatsApp", {node});
+    case "ready": return t("{node} returned to service", {node});
+    default: return `${node}: ${kind}`;
   }
-  for (const {name: node, owned} of before.filter(b => !now.some(n => n.name === b.name))) {
-    texts.push(t("{node} left the cluster", {node}));
-    if (owned) moves.push(`${node} −${formatCount(owned)}`);
-  }
-  if (moves.length) texts.push(t("Accounts moved: {moves}", {moves: moves.join(", ")}));
-  return texts;
 }
 
-/** @param {{rows: Row[]}} props */
-export function Activity({rows}) {
-  const [entries, setEntries] = useState(/** @type {{id: number, at: number, text: string}[]} */ ([]));
-  const before = useRef(rows), count = useRef(0);
-  useEffect(() => {
-    const added = changes(before.current, rows).map(text => ({id: count.current++, at: Date.now(), text})).reverse();
-    before.current = rows;
-    if (added.length) setEntries(old => [...added, ...old].slice(0, maxEntries));
-  }, [rows]);
+/** @param {number} seconds */
+const formatSeconds = seconds => `${formatCount(seconds)}\u00a0s`;
+
+/** @param {NonNullable<Entry["recovery"]>} recovery @param {boolean} isEstimate */
+function outcome({accounts, back, seconds}, isEstimate) {
+  const counts = {accounts: formatCount(accounts), back: formatCount(back)};
+  if (accounts === 0) return t("it ran no linked accounts");
+  if (back === 0 || !seconds) return t("accounts connected at the last check: {back} of {accounts}", counts);
+
+  const time = isEstimate
+    ? t("within about {seconds}", {seconds: formatSeconds(Math.ceil(seconds))})
+    : t("in {seconds}", {seconds: formatSeconds(Math.ceil(seconds * 10) / 10)});
+  if (back < accounts) return t("only {back} of its {accounts} accounts came back, {time}", {...counts, time});
+  return accounts === 1 ? t("its account was back {time}", {time}) : t("its {accounts} accounts were back {time}", {...counts, time});
+}
+
+/** describe returns a text such as "node2 failed; its 4 accounts were back in 0.3 s". @param {Entry} entry */
+export const describe = entry => change(entry) + (entry.recovery ? `; ${outcome(entry.recovery, entry.kind === "lost")}` : "");
+
+/** @param {{entries?: Entry[]}} props */
+export function Activity({entries = []}) {
   return html`<${Card} title=${t("Activity")}>
-    <div id="log" role="log">
-      ${entries.length ? html`<ol class="plain cluster-log">
-        ${entries.map(e => html`<li key=${e.id}><${Time} value=${e.at} format=${formatClock} /><span class="grow">${e.text}</span></li>`)}
-      </ol>` : html`<p class="muted">${t("No activity since you opened this page. Account moves and failovers will appear here.")}</p>`}
+    <div class="stack">
+      <div id="log" role="log">
+        ${entries.length ? html`<ol class="plain cluster-log">
+          ${entries.map((e, i) => html`<li key=${entries.length - i}>
+            <${Time} value=${e.at} format=${formatTime} /><span class="grow break">${describe(e)}</span>
+          </li>`)}
+        </ol>` : html`<p class="muted">${t("Nodes that join, fail or are drained will appear here.")}</p>`}
+      </div>
+      ${entries.some(e => e.recovery?.seconds) &&
+        html`<small class="muted">${t("Times run from the failure until the last account had reconnected to WhatsApp.")}</small>`}
     </div>
   <//>`;
 }

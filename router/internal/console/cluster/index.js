@@ -20,6 +20,7 @@ const missingTimeout = 3000;
  */
 async function load(signal, previous) {
   const cluster = await request("GET", "cluster", {signal});
+  cluster.activity ??= previous?.cluster.activity; // a load balancer may have chosen a node that is starting, or runs 1.0
   try {
     const {nodes} = await request("GET", "cluster/missing", {signal: AbortSignal.timeout(missingTimeout)});
     return {cluster, missing: nodes, missingError: ""};
@@ -38,7 +39,7 @@ export default function ClusterView() {
     <${Health} status=${data} isStale=${isStale} />
     <${Nodes} rows=${rows} self=${data.cluster.self.name} isStale=${isStale} reload=${reload} />
     ${!isStale && data.cluster.rollback && html`<${Rollback} rollback=${data.cluster.rollback} />`}
-    <${Activity} rows=${rows} />`;
+    <${Activity} entries=${data.cluster.activity} />`;
 }
 
 /** @param {{status: Status, isStale: boolean}} props */

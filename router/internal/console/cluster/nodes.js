@@ -18,7 +18,7 @@ const states = {
 };
 
 /** stateName returns the label of a node's state. @param {string} state */
-export const stateName = state => states[state]?.[0] ?? state;
+const stateName = state => states[state]?.[0] ?? state;
 
 /**
  * rowsOf merges the cluster's members with its missing nodes, by name.

@@ -11,6 +11,7 @@ import {useLoad, useNow} from "../lib/hooks.js";
  * @property {string} vouched_by
  * @property {string} [version]
  * @property {boolean} [keep_rollback]
+ * @property {number} [pid]
  */
 
 /**
@@ -20,6 +21,7 @@ import {useLoad, useNow} from "../lib/hooks.js";
  * @property {import("#api").Redundancy} [redundancy]
  * @property {import("#api").Rollback} [rollback]
  * @property {import("#api").Backup} [backup]
+ * @property {import("#api").ClusterActivity[]} [activity]
  * @property {{name: string, ready: boolean, reason: string | null, whatsapp: string | null}} self
  */
 

@@ -1,9 +1,10 @@
-// The banner of a node that runs with --emulator, and linking without a camera.
+// The banner of an emulated node, and linking without a camera.
 import {nullOn, request} from "../lib/api.js";
 import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
 import {href, navigate} from "../lib/route.js";
 import {Button, Notice} from "../lib/ui.js";
+import {FailoverButton} from "./failover.js";
 
 // The manual's examples use this account and this contact.
 const firstAccount = 51;
@@ -29,10 +30,14 @@ export function LinkButton({cliente}) {
   return html`<${Button} id="link-emulated" kind="primary" icon="link" onClick=${link}>${t("Link an emulated phone")}<//>`;
 }
 
-/** Banner says that WhatsApp is emulated. Outside an account, it offers to link one. @param {{me: Me, cliente: string}} props */
+/**
+ * Banner says that WhatsApp is emulated. It offers to link an account, or a failover of the open one.
+ * @param {{me: Me, cliente: string}} props
+ */
 export function Banner({me, cliente}) {
-  const mayLink = !cliente && me.all && !me.isChatLimited && me.may("read") && me.may("control");
-  return html`<${Notice} id="emulator" tone="warn" title=${t("Nothing here is real.")} action=${mayLink && html`<${LinkButton} />`}>
-    <span class=${cliente && "wide-only"}>${t("WhatsApp is emulated, and all data is deleted when the node stops.")}</span>
+  const mayLink = me.all && !me.isChatLimited && me.may("read") && me.may("control");
+  const action = cliente ? me.may("operator") && html`<${FailoverButton} cliente=${cliente} />` : mayLink && html`<${LinkButton} />`;
+  return html`<${Notice} id="emulator" tone="warn" title=${t("Nothing here is real.")} action=${action}>
+    <span class=${cliente && "wide-only"}>${t("WhatsApp is emulated, and accounts last only until the emulator stops.")}</span>
   <//>`;
 }
