@@ -1,6 +1,8 @@
 export default {
   "A key that you create here works on every node.": "Una clave creada aquí funciona en todos los nodos.",
   "A key with this name already exists.": "Ya existe una clave con este nombre.",
+  "A node requires keys on --listen if it runs with --admin-key, --admin-key-file or --api-keys-file.":
+    "Un nodo exige claves en --listen si se inicia con --admin-key, --admin-key-file o --api-keys-file.",
   "API key created": "Clave de API creada",
   "API keys": "Claves de API",
   "Account IDs": "ID de las cuentas",
@@ -12,8 +14,7 @@ export default {
     "Tras una rotación, los mensajes que otra persona haya puesto en cola con ella se envían igual.",
   "All accounts": "Todas las cuentas",
   "All accounts, including future ones": "Todas las cuentas, incluidas las futuras",
-  "Anyone who can reach it has full access. Keys apply only to nodes that run with --api-keys-file.":
-    "Cualquiera que llegue a ella tiene acceso total. Las claves solo rigen en los nodos iniciados con --api-keys-file.",
+  "Anyone who can reach it has full access.": "Cualquiera que llegue a ella tiene acceso total.",
   "App secret": "Secreto de la app",
   "App secret for the Cloud API": "Secreto de la app para la Cloud API",
   "Chats": "Chats",
@@ -42,8 +43,8 @@ export default {
     "Firma los webhooks que esta clave crea con las rutas de la Cloud API. No se volverá a mostrar.",
   "Its app secret changes too, but a registered Cloud API callback keeps the old one.":
     "Su secreto de la app también cambia, pero un callback ya registrado de la Cloud API conserva el anterior.",
-  "Keys in a node's --api-keys-file aren't listed. To revoke one, remove it from the file.":
-    "Las claves del --api-keys-file de un nodo no aparecen aquí. Para revocar una, quítala del archivo.",
+  "Keys from a node's --admin-key, --admin-key-file or --api-keys-file aren't listed.":
+    "Las claves de --admin-key, --admin-key-file o --api-keys-file de un nodo no aparecen aquí.",
   "Last used": "Último uso",
   "Letters, digits, dots, dashes and underscores. The audit log shows this name.":
     "Letras, dígitos, puntos, guiones y guiones bajos. El registro de auditoría muestra este nombre.",
@@ -91,6 +92,8 @@ export default {
   "This address doesn't require an API key.": "Esta dirección no exige una clave de API.",
   "This node doesn't require API keys, so the key has no effect yet.":
     "Este nodo no exige claves de API, así que la clave aún no tiene efecto.",
+  "To revoke an admin key, replace it and restart the node. To revoke a key in --api-keys-file, remove it from the file.":
+    "Para revocar una clave de administrador, cámbiala y reinicia el nodo. Para revocar una de --api-keys-file, quítala del archivo.",
   "You": "Tú",
   "You are signed in with this key, so you will be signed out.": "Iniciaste sesión con esta clave, así que se cerrará tu sesión.",
   "{list} and {n} more": "{list} y {n} más",

@@ -62,7 +62,8 @@ export default function Keys({me}) {
       <${Button} id="create-key" kind="primary" icon="plus" onClick=${create}>${t("Create key")}<//>
     <//>
     ${me.name === null && html`<${Notice} tone="warn" title=${t("This address doesn't require an API key.")}>
-      ${t("Anyone who can reach it has full access. Keys apply only to nodes that run with --api-keys-file.")}
+      ${t("Anyone who can reach it has full access.")}${" "}
+      ${t("A node requires keys on --listen if it runs with --admin-key, --admin-key-file or --api-keys-file.")}
     <//>`}
     <${Async} of=${keys}>${(/** @type {Key[]} */ rows) => html`<${Card} flush>
       ${rows.length
@@ -70,8 +71,10 @@ export default function Keys({me}) {
         : html`<${Empty} id="no-keys" icon="key" title=${t("No API keys yet")}>${t("A key that you create here works on every node.")}<//>`}
       <${LoadMore} of=${keys} />
     <//>`}<//>
-    ${me.name !== null &&
-      html`<small>${t("Keys in a node's --api-keys-file aren't listed. To revoke one, remove it from the file.")}</small>`}
+    ${me.name !== null && html`<small>
+      ${t("Keys from a node's --admin-key, --admin-key-file or --api-keys-file aren't listed.")}${" "}
+      ${t("To revoke an admin key, replace it and restart the node. To revoke a key in --api-keys-file, remove it from the file.")}
+    </small>`}
     ${dialog}`;
 }
 
