@@ -54,7 +54,7 @@ func TestConsoleManagesAWebhook(t *testing.T) {
 	c := f.accounts[0]
 	url, _ := f.startEndpoint()
 	b := f.browse(f.Nodes()[0], "/#/accounts/"+c.String()+"/webhooks")
-	b.run(chromedp.Click("#add-webhook"), chromedp.SendKeys("dialog [name=url]", url), chromedp.Click("dialog summary"),
+	b.run(chromedp.Click("#add-webhook"), chromedp.SendKeys("dialog [name=url]", url), chromedp.Click(".webhooks-options summary"),
 		chromedp.SendKeys("dialog [name=headers]", "X-Shop: a:b"), chromedp.Click("dialog [type=submit]"))
 	first := b.takeSecret()
 	b.clickButton(webhookRow, "Test")

@@ -1,6 +1,6 @@
 // The choice of the events that a webhook receives.
 import {t} from "../lib/i18n.js";
-import {html} from "../lib/preact.js";
+import {html, useState} from "../lib/preact.js";
 import {Checkbox} from "../lib/ui.js";
 
 // These lists come from node/account/eventtypes.go. Optional events are stored too, but the wildcard leaves them out.
@@ -63,6 +63,7 @@ const cloud = [
 
 /** @param {{chosen: string[], format: string, onChange: (chosen: string[]) => void}} props */
 export function EventPicker({chosen, format, onChange}) {
+  const [hadOptional] = useState(chosen.some(name => optional.includes(name)));
   const isAll = chosen.includes("*"), isCloud = format === "cloud";
   // The wildcard leaves out live events, and the account's own messages in the Cloud API's format.
   const extra = isCloud ? ["message.sent"] : live;
@@ -70,20 +71,24 @@ export function EventPicker({chosen, format, onChange}) {
   const covered = [...(isCloud ? cloud : stored).filter(name => !extra.includes(name)), ...unknown];
 
   /** @param {string} name */
-  const box = (name, label = name) => html`<${Checkbox} key=${name} label=${label} value=${name} checked=${chosen.includes(name)}
+  const isImplied = name => isAll && covered.includes(name);
+
+  /** @param {string} name */
+  const box = (name, label = name) => html`<${Checkbox} key=${name} label=${label} value=${name}
+    checked=${chosen.includes(name) || isImplied(name)} disabled=${isImplied(name)}
     onChange=${() => onChange(chosen.includes(name) ? chosen.filter(other => other !== name) : [...chosen, name])} />`;
   return html`
     <fieldset>
       <legend>${t("Events")}</legend>
       ${box("*", t("Default events"))}
-      ${!isAll && html`<div class="webhooks-events">${covered.map(name => box(name))}</div>`}
+      <div class="webhooks-events">${covered.map(name => box(name))}</div>
     </fieldset>
     ${!isCloud && html`
-      <fieldset>
-        <legend>${t("Optional events")}</legend>
+      <details class="webhooks-optional" open=${hadOptional}>
+        <summary>${t("Optional events")}</summary>
         <small>${t("These events are stored too, but a webhook gets them only if you select them.")}</small>
         <div class="webhooks-events">${optional.map(name => box(name))}</div>
-      </fieldset>`}
+      </details>`}
     <fieldset>
       <legend>${isCloud ? t("Messages sent from the phone") : t("Live events")}</legend>
       ${!isCloud && html`<small>${t("Live events are never queued or retried.")}</small>`}
