@@ -136,7 +136,8 @@ func TestConsoleInSpanish(t *testing.T) {
 	b.waitText("settings", "Horario de envío")
 }
 
-// The API documentation leads to sending a message, executes a request under a proxy's path prefix, and loads nothing from another host.
+// The API documentation leads to sending a message, executes a request under a proxy's path prefix, finds operations, and loads
+// nothing from another host.
 //
 // It doesn't run in parallel: Swagger UI needs seconds of CPU on one thread, which would wait behind those of all other clusters.
 func TestDocsPageExecutesRequest(t *testing.T) {
@@ -155,4 +156,9 @@ func TestDocsPageExecutesRequest(t *testing.T) {
 	b.run(chromedp.Click("#"+list+" .opblock-summary-control"), chromedp.Click("#"+list+" .execute"))
 	b.waitText(list, cluster.NumberOf(f.accounts[0]))
 	b.waitText(list, proxy.URL+"/wa/sessions?")
+
+	b.run(chromedp.Focus(".operation-filter-input"))
+	b.waitScript(`document.execCommand("insertText", false, "Send image")`) // typing would redraw the page for each letter
+	b.run(chromedp.WaitNotPresent("#"+list), chromedp.WaitVisible("#operations-messages-send"))
+	b.run(chromedp.SendKeys(".operation-filter-input", "z"), chromedp.WaitVisible("#no-match"))
 }

@@ -1,4 +1,4 @@
-"use strict";
+import {operationFilter} from "./filter.js";
 
 // Authenticate requests with the key that this tab signed in with.
 const key = sessionStorage.getItem("session-manager.key") ?? localStorage.getItem("session-manager.key");
@@ -14,7 +14,7 @@ api.addEventListener("click", event => {
   event.preventDefault();
 
   const toggle = api.querySelector(`${link.hash} .opblock-summary-control`);
-  if (!(toggle instanceof HTMLElement)) return; // the reader has hidden its tag
+  if (!(toggle instanceof HTMLElement)) return; // the reader has hidden its tag, or filtered it out
   if (toggle.ariaExpanded !== "true") toggle.click();
   toggle.scrollIntoView();
   toggle.focus();
@@ -38,12 +38,14 @@ fetch("key", {headers}).then(response => {
   new MutationObserver(() => { // Swagger UI doesn't label these fields
     for (const field of api.querySelectorAll("textarea:not([aria-label])")) field.setAttribute("aria-label", "Request body");
     for (const field of api.querySelectorAll(".examples-select-element:not([aria-label])")) field.setAttribute("aria-label", "Example");
+    api.querySelector(".operation-filter-input")?.setAttribute("placeholder", "Find an operation, such as send image");
   }).observe(api, {childList: true, subtree: true});
   SwaggerUIBundle({
     url: "openapi.yaml",
     domNode: api,
     defaultModelsExpandDepth: -1, // hide the schema list; each route shows its own schemas
     filter: true,
+    plugins: [operationFilter],
     tryItOutEnabled: true,
     validatorUrl: null, // don't contact the external validator
     /** @param {{url: string, headers: Record<string, string>, loadSpec?: boolean}} request */
