@@ -27,7 +27,7 @@ export async function streamEvents(cliente, types, position, signal, {opened, ev
       wait = 500;
       for await (const e of parseEvents(response, keepAlive)) {
         position.last = e.id || position.last;
-        event(JSON.parse(e.data));
+        if (e.data) event(JSON.parse(e.data)); // a frame without data only gives the position
       }
     } catch (e) {
       if (hasStatus(e, 410)) position.last = ""; // the events after this ID were pruned
@@ -60,7 +60,7 @@ async function* parseEvents(response, onData) {
       if (line.startsWith("data: ")) e.data += line.slice(6);
       else if (line.startsWith("id: ")) e.id = line.slice(4);
       else if (line === "") {
-        if (e.data) yield e;
+        yield e;
         e = {id: "", data: ""};
       }
     }
