@@ -66,6 +66,14 @@ var accessibleViews = []accessibleView{
 	{name: "settings", fragment: "#/accounts/51/settings", visible: "#settings", act: func(b browser) {
 		b.run(chromedp.Click("#has_hours"), chromedp.WaitVisible("#timezone"))
 	}},
+	{name: "API tab", fragment: "#/accounts/51/api", visible: "#api-groups table",
+		prepare: func(b browser, ops *cluster.Client) { b.addListedGroup(ops, "Deliveries") },
+		act: func(b browser) {
+			b.waitText("api-stream", "Live")
+			b.writeAs(b.addPhone("Leo"), 51, phone.SendRequest{Text: "Hello"})
+			b.clickButton("main", "Python")
+			b.run(chromedp.Click("#api-events li:last-child summary"), chromedp.WaitVisible("#api-run"))
+		}},
 	{name: "plan", fragment: "#/accounts/51/plan", visible: "#plan"},
 	{name: "editing a plan", fragment: "#/accounts/51/plan", visible: "#plan", act: func(b browser) {
 		b.run(chromedp.Click("#edit-plan"), chromedp.WaitVisible("#plan-form"))
@@ -153,7 +161,7 @@ var accessibleViews = []accessibleView{
 			b.run(chromedp.Click(`//*[@id="chats"]//a[contains(., "Leo")]`), chromedp.WaitVisible("#bot-pause"))
 		}},
 	{name: "adding a webhook", fragment: "#/webhooks", visible: "#add-webhook", act: func(b browser) {
-		b.run(chromedp.Click("#add-webhook"), chromedp.Click(`dialog [value="*"]`), chromedp.Click("dialog summary"),
+		b.run(chromedp.Click("#add-webhook"), chromedp.Click(`dialog [value="*"]`), chromedp.Click(".webhooks-options summary"),
 			chromedp.Click("#bot-options summary"), chromedp.Click("[name=burst]"))
 	}},
 	{name: "a webhook's secret", fragment: "#/webhooks", visible: "#add-webhook", act: func(b browser) {

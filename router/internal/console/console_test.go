@@ -108,6 +108,37 @@ func TestAdviceMatchesGuide(t *testing.T) {
 	}
 }
 
+func TestManualLinksResolve(t *testing.T) {
+	citation := regexp.MustCompile(`(\w+/docs/[\w/-]+\.md)(?:#([\w-]+))?`)
+	for _, name := range glob(t, "*/*.js") {
+		if path.Dir(name) == "thirdparty" {
+			continue
+		}
+
+		for _, m := range citation.FindAllStringSubmatch(source(t, name), -1) {
+			page, err := os.ReadFile("../../../" + m[1])
+			heading := regexp.MustCompile(`(?mi)^#+ ` + strings.ReplaceAll(m[2], "-", "[ -]") + `$`)
+			if err != nil || m[2] != "" && !heading.Match(page) {
+				t.Errorf("%s links to %s, which doesn't exist", name, m[0])
+			}
+		}
+	}
+}
+
+func TestEverySectionAndTabHasAHelpPage(t *testing.T) {
+	tables := source(t, "shell/shell.js") + source(t, "account/index.js")
+	views := regexp.MustCompile(`\{name: ("\w+"), label:`).FindAllStringSubmatch(tables, -1)
+	if len(views) < 15 {
+		t.Fatalf("found %d views only", len(views))
+	}
+
+	for _, m := range views {
+		if !regexp.MustCompile(m[1] + `, "(router|deploy)/docs/.*\.md`).MatchString(source(t, "lib/manual.js")) {
+			t.Errorf("lib/manual.js has no help page for %s", m[1])
+		}
+	}
+}
+
 func TestCausesNameExistingCodes(t *testing.T) {
 	found := regexp.MustCompile(`(?m)^  ([A-Z_]+): t\(`).FindAllStringSubmatch(source(t, "lib/causes.js"), -1)
 	if len(found) < 10 {

@@ -13,13 +13,14 @@ import {Connection} from "./connection.js";
 import {Header, Problems} from "./header.js";
 import {offerToRevokeKeys} from "./leftoverkeys.js";
 
-/** Each tab needs one of its scopes. A suspended tenant can use only those with whileSuspended. */
+/** Each tab needs one of its scopes. A suspended tenant gets only those with whileSuspended, and a chat-limited key those with perChat. */
 const allTabs = [
-  {name: "inbox", label: t("Inbox"), scopes: ["read", "send"]},
+  {name: "inbox", label: t("Inbox"), scopes: ["read", "send"], perChat: true},
   {name: "outbox", label: t("Outbox|tab"), scopes: ["read", "send"]},
   {name: "batches", label: t("Batches"), scopes: ["read"]},
   {name: "optouts", label: t("Opt-outs"), scopes: ["read"], whileSuspended: true},
   {name: "usage", label: t("Usage"), scopes: ["read"]},
+  {name: "api", label: "API", scopes: ["read", "send"], perChat: true},
   {name: "webhooks", label: t("Webhooks"), scopes: ["webhooks"]},
   {name: "settings", label: t("Settings|tab"), scopes: ["control"]},
   {name: "plan", label: t("Plan"), scopes: ["read"], whileSuspended: true},
@@ -41,7 +42,7 @@ export default function Account({me, cliente, path: [name, ...path], query}) {
   const problems = account ? problemFinder(overview.data?.attention)(account) : [];
   const changes = useChanges(account);
 
-  const tabs = allTabs.filter(tab => tab.scopes.some(me.may) && (!me.isChatLimited || tab.name === "inbox"))
+  const tabs = allTabs.filter(tab => tab.scopes.some(me.may) && (!me.isChatLimited || tab.perChat))
     .filter(tab => !isLockedOut || tab.whileSuspended);
   const current = tabs.find(tab => tab.name === name);
   const needsLink = isMissing || account && !account.phone;

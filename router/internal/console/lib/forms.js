@@ -5,6 +5,7 @@ import {formatCount} from "./format.js";
 import {t} from "./i18n.js";
 import {Icon} from "./icons.js";
 import {Notice} from "./layout.js";
+import {linkCitations} from "./manual.js";
 import {cloneElement, html, useId, useState} from "./preact.js";
 
 /**
@@ -30,7 +31,7 @@ export function Form({submit, onSubmit, onCancel, danger, dismiss = t("Cancel"),
   }
   return html`<form class="form ${extra}" onSubmit=${run} ...${rest}>
     ${children}
-    ${error && html`<${Notice} tone="bad" role="alert">${error}<//>`}
+    ${error && html`<${Notice} tone="bad" role="alert">${linkCitations(error)}<//>`}
     <div class="form-actions">
       ${onCancel && html`<${Button} onClick=${onCancel}>${dismiss}<//>`}
       <${Button} type="submit" kind=${danger ? "danger" : "primary"} busy=${busy}>${submit}<//>

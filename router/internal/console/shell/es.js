@@ -12,9 +12,11 @@ export default {
   "Can't reach this node.": "No se puede conectar con este nodo.",
   "Cluster": "Clúster",
   "Go to the start page": "Ir a la página de inicio",
+  "Help for this page": "Ayuda de la página",
   "Keeps the key in this browser after you close the tab. Don't use it on a shared computer.":
     "Guarda la clave en este navegador después de cerrar la pestaña. No lo uses en un equipo compartido.",
   "Main navigation": "Navegación principal",
+  "Manual": "Manual",
   "Menu": "Menú",
   "Overview": "Resumen",
   "Page not found": "Página no encontrada",

@@ -4,6 +4,7 @@ import {request} from "../lib/api.js";
 import {Area} from "../lib/area.js";
 import {useLoad, useWindowEvent} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
+import {helpURL} from "../lib/manual.js";
 import {html, useEffect, useRef, useState} from "../lib/preact.js";
 import {href, useRoute} from "../lib/route.js";
 import {Button, Empty, Icon, Notice, PageHeader} from "../lib/ui.js";
@@ -50,7 +51,7 @@ export function Shell({me, onSignOut}) {
   }
   return html`<div class="shell">
     <a class="skip button" href="#main" onClick=${skip}>${t("Skip to content")}</a>
-    <${Sidebar} me=${me} section=${section} onSignOut=${onSignOut} />
+    <${Sidebar} me=${me} section=${section} help=${helpURL(area === "account" ? path[0] : section)} onSignOut=${onSignOut} />
     <main id="main" tabindex="-1" ref=${main}>
       ${me.isEmulated && html`<${Banner} me=${me} cliente=${cliente} />`}
       <${Unreachable} />
@@ -62,8 +63,11 @@ export function Shell({me, onSignOut}) {
   </div>`;
 }
 
-/** Sidebar is the navigation. On a narrow screen, a button opens it. @param {{me: Me, section?: string, onSignOut: unknown}} props */
-function Sidebar({me, section, onSignOut}) {
+/**
+ * Sidebar is the navigation. On a narrow screen, a button opens it. The manual opens in a new tab, so that drafts aren't lost.
+ * @param {{me: Me, section?: string, help: string, onSignOut: unknown}} props
+ */
+function Sidebar({me, section, help, onSignOut}) {
   const [isOpen, setOpen] = useState(false);
   return html`<header class="sidebar ${isOpen ? "open" : ""}">
     <div class="sidebar-top">
@@ -76,7 +80,9 @@ function Sidebar({me, section, onSignOut}) {
         aria-current=${s.name === section ? "page" : null}>
         <${Icon} name=${s.icon} />${s.name === "accounts" && me.accounts.length === 1 ? t("Account") : s.label}
       </a>`)}
-      <a id="to-docs" href="docs"><${Icon} name="book" />${t("API reference")}</a>
+      <a id="to-help" href=${help} target="_blank"><${Icon} name="info" />${t("Help for this page")}</a>
+      <a id="to-manual" href="manual" target="_blank"><${Icon} name="book" />${t("Manual")}</a>
+      <a id="to-docs" href="docs"><${Icon} name="file" />${t("API reference")}</a>
     </nav>
     ${onSignOut && html`<div class="sidebar-key">
       <div class="grow"><small>${t("API key")}</small><div class="truncate" title=${me.name}>${me.name}</div></div>
