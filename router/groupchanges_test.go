@@ -36,7 +36,7 @@ func TestInvalidGroupRequestsNameTheField(t *testing.T) {
 		{"POST", "/groups/12@g.us/participants", `{"action":"remove","participants":["549"],"invite":true}`, "invite"},
 		{"POST", "/groups/12@g.us/requests", `{"action":"add","participants":["549"]}`, "action"},
 		{"POST", "/groups/join", `{"code":"https://example.com/x"}`, "code"},
-		{"POST", "/groups/join", `[]`, "Body"},
+		{"POST", "/groups/join", `[1]`, "Body"},
 	} {
 		got := fetch(t, c.method, "http://"+nodes[0].public+c.path, c.body, cliente)
 		if got.code != 400 || !strings.Contains(got.body, "INVALID_REQUEST") || !strings.Contains(got.body, c.names) {

@@ -109,7 +109,7 @@ func TestSweepingRouteRejectsWhatMaySelectItems(t *testing.T) {
 		"DELETE /stories/3EB0A", "POST /groups/1@g.us/leave", "POST /webhooks/1/redrive",
 	} {
 		for _, body := range []string{
-			`{"id":""}`, `{"id":null}`, `id=`, `[]`, `{"wamid":"X"}`, `{"until":""}`, `{"limit":1}`, `{"sender":"5491100000001"}`,
+			`{"id":""}`, `{"id":null}`, `id=`, `[1]`, `{"wamid":"X"}`, `{"until":""}`, `{"limit":1}`, `{"sender":"5491100000001"}`,
 		} {
 			n.want(400, "nothing was done", request, body)
 		}
@@ -121,9 +121,12 @@ func TestSweepingRouteRejectsWhatMaySelectItems(t *testing.T) {
 	} {
 		n.want(400, "ends with a slash", request, "")
 	}
+	n.want(400, "nothing was done", chat+"/messages", "[]")
+	n.want(400, "Body is not valid JSON", "POST /send", "[]")
 	n.wantEffect("")
 
 	n.want(204, "", chat+"/", "null")
+	n.want(204, "", "POST /groups/1@g.us/leave", "[]")
 	n.want(202, "", "POST /outbox", `{"to":"5491100000001","message":"a","tag":"a"}`)
 	n.want(200, "", "DELETE /outbox?tag=a", `{"tag":"a","default_country":"AR"}`)
 }

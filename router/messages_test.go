@@ -49,7 +49,7 @@ func TestInvalidMessageChangesAreRejected(t *testing.T) {
 	for request, want := range map[string]string{
 		`POST /messages/3EB0/reaction {"chat":"5491100000002"}`:                `emoji is required`,
 		`POST /messages/3EB0/reaction {"emoji":"👍"}`:                           `chat is required`,
-		`POST /messages/3EB0/reaction []`:                                      `Body is not a JSON object`,
+		`POST /messages/3EB0/reaction [1]`:                                     `Body is not a JSON object`,
 		`PUT /messages/3EB0 {"chat":"5491100000002"}`:                          `message is required`,
 		`PUT /messages/3EB0 {"chat":"5491100000002","text":"a"}`:               `There is no field text here: want chat, message`,
 		`PUT /messages/3EB0 {"chat":"5491100000002","caption":"` + long + `"}`: `TEXT_TOO_LONG`,

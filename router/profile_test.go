@@ -17,7 +17,7 @@ func TestInvalidProfileRequestsChangeNothing(t *testing.T) {
 	})
 	for _, c := range []struct{ method, path, body, names string }{
 		{"PATCH", "/profile", `{}`, "at least one field"},
-		{"PATCH", "/profile", `[]`, "Body"},
+		{"PATCH", "/profile", `[1]`, "Body"},
 		{"PATCH", "/profile", `{"status":"x"}`, "status"},
 		{"PATCH", "/profile", `{"name":" "}`, "name"},
 		{"PATCH", "/profile", `{"name":null}`, "name"},

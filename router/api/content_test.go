@@ -69,7 +69,7 @@ func TestParseContent(t *testing.T) {
 		`"message":"a","callback_data":"` + strings.Repeat("ñ", 513) + `"`: "callback_data must be at most 512 characters",
 		`"type":"poll","poll":{"name":"a","options":["b","c"]},` +
 			`"choices":{"kind":"list","options":[{"id":"a","title":"b"}]}`: "choices can be sent only with a text or a file",
-		`"message":"a","choices":[]`: `choices must be {"kind","options"}`,
+		`"message":"a","choices":[1]`: `choices must be {"kind","options"}`,
 		`"message":"a","choices":{"kind":"menu","options":[{"id":"a","title":"b"}]}`: "kind must be buttons or list",
 		`"message":"a","choices":{"kind":"list","options":[]}`:                       "options must have 1 to 100",
 		`"message":"a","choices":{"kind":"list","options":[{"id":"a","title":" "}]}`: "1 to 256 characters",

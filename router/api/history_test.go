@@ -49,7 +49,7 @@ func TestRequestsToThePhoneAreValidated(t *testing.T) {
 		{historyRoute, `{"before":true}`, 400},
 		{historyRoute, `{"before":"a b"}`, 400},
 		{historyRoute, `{"count":5}`, 400},
-		{historyRoute, `[]`, 400},
+		{historyRoute, `[1]`, 400},
 		{recoverRoute, `{"chat":"5491100000001"}`, 202},
 		{recoverRoute, ``, 400},
 		{recoverRoute, `{}`, 400},

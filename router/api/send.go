@@ -190,7 +190,7 @@ const minNumberDigits = 5
 func decodeSend(req *call.Request) (in map[string]json.RawMessage, rejected call.Response) {
 	in, err := jsonbody.Object(req.Body)
 	switch {
-	case err == nil, string(bytes.TrimSpace(req.Body)) == "null":
+	case err == nil && !jsonbody.IsEmptyList(req.Body), string(bytes.TrimSpace(req.Body)) == "null":
 		return in, rejected
 	case errors.Is(err, jsonbody.ErrNotUTF8):
 		return nil, req.Reject(codes.InvalidRequest, jsonbody.ErrNotUTF8.Error())

@@ -29,7 +29,7 @@ func TestSettingsAreMerged(t *testing.T) {
 		}
 	}
 	for _, body := range []string{
-		``, `null`, `[]`, `{"Proxy":null}`, `{"mark_read":"yes"}`, `{"send_pace_ms":1.5}`, `{"send_pace_ms":1e300}`,
+		``, `null`, `[1]`, `{"Proxy":null}`, `{"mark_read":"yes"}`, `{"send_pace_ms":1.5}`, `{"send_pace_ms":1e300}`,
 	} {
 		change, err := ParseSettings([]byte(body))
 		if err == nil {

@@ -97,7 +97,7 @@ func (g *Guard) checkMessage(req *call.Request) error {
 		return forbiddenError("can't use link_preview")
 	}
 	var items []object
-	if raw := body["items"]; isSet(raw) && json.Unmarshal(raw, &items) != nil {
+	if raw := body["items"]; isSet(raw) && !jsonbody.Unmarshal(raw, &items) {
 		return rest.InvalidError(`items must be a list of {"type","file","caption"}`)
 	}
 	for _, item := range append(items, body) {
@@ -113,7 +113,7 @@ func (g *Guard) checkFile(req *call.Request, raw json.RawMessage) error {
 	var file object
 	switch {
 	case !isSet(raw):
-	case json.Unmarshal(raw, &file) != nil:
+	case !jsonbody.Unmarshal(raw, &file):
 		return rest.InvalidError(`file must be {"data"} with base64 content, {"message_id","chat"}, or a multipart form part`)
 	case isSet(file["url"]):
 		return forbiddenError("can't use file.url; upload the file instead")

@@ -78,19 +78,19 @@ func (o object) degrees(name string) float64 {
 func (o object) flag(name string) (value, ok bool) { return field[bool](o, name), o.has(name) }
 
 // structure decodes an object or a list. Chatwoot sends some of them as a string that contains the JSON.
-func (o object) structure(name string, to any) error {
+func (o object) structure(name string, to any) (ok bool) {
 	text := []byte(jsonbody.Literal(o.in[name]))
 	if err := jsonbody.CheckLimits(text); err != nil {
 		o.fail(metaInvalidParam, "%s%s: %v", o.at, name, err)
-		return err
+		return false
 	}
-	return json.Unmarshal(text, to)
+	return len(text) > 0 && jsonbody.Unmarshal(text, to)
 }
 
 // object returns a nested object, which is empty if the field is absent.
 func (o object) object(name string) object {
 	inner := object{at: o.at + name + ".", err: o.err, used: o.used}
-	if o.has(name) && o.structure(name, &inner.in) != nil {
+	if o.has(name) && !o.structure(name, &inner.in) {
 		o.fail(metaInvalidParam, "%s%s must be an object", o.at, name)
 	}
 	return inner.track()
@@ -105,7 +105,7 @@ func (o object) list(name string) []object {
 		return nil
 	}
 	var raw []map[string]json.RawMessage
-	if o.structure(name, &raw) != nil {
+	if !o.structure(name, &raw) {
 		o.fail(metaInvalidParam, "%s%s must be a list of objects", o.at, name)
 	}
 	if len(o.used.objects)+len(raw) > maxObjects {

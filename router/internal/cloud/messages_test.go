@@ -257,7 +257,7 @@ func codeOf(resp call.Response) int {
 // An invalid message gets a Cloud API error and causes no native request.
 func TestInvalidMessagesAreRejected(t *testing.T) {
 	for body, want := range map[string]int{
-		``: 100, `null`: 100, `[]`: 100, `{"to":`: 100, "{\"to\":\"\xff\"}": 100, `"a"`: 100,
+		``: 100, `null`: 100, `[1]`: 100, `{"to":`: 100, "{\"to\":\"\xff\"}": 100, `"a"`: 100,
 		`{}`: 131008, `{"to":"","text":{"body":"a"}}`: 131008, `{"to":"1"}`: 131008, `{"to":"1","text":{"body":""}}`: 131008,
 		`{"to":["1"],"text":{"body":"a"}}`: 131009, `{"to":"1","text":"a"}`: 131009, `{"to":"1","text":{"body":{}}}`: 131009,
 		`{"to":"1","type":"image"}`: 131008, `{"to":"1","type":"image","image":{"caption":"a"}}`: 131008,

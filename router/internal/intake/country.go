@@ -42,7 +42,7 @@ func resolveRecipient(req *call.Request) {
 		return
 	}
 	body, err := jsonbody.Object(req.Body)
-	if err != nil {
+	if err != nil || jsonbody.IsEmptyList(req.Body) {
 		return // the handler reports it
 	}
 

@@ -36,6 +36,7 @@ var (
 func takeStrayBody(req *call.Request) fields {
 	stray, isReadable := readStrayBody(bytes.TrimSpace(req.Body))
 	isSweeping := req.Action.Flags&call.Sweeping != 0
+	isList := jsonbody.IsEmptyList(req.Body)
 	req.Body = nil
 
 	method, _, _ := strings.Cut(req.Action.Route, " ")
@@ -43,7 +44,8 @@ func takeStrayBody(req *call.Request) fields {
 		return stray
 	}
 
-	if isSweeping && !isReadable {
+	// Laravel sends [] in a POST or PUT without data. In a DELETE, it may be an empty selection of items.
+	if isSweeping && (!isReadable || isList && method == http.MethodDelete) {
 		req.RejectUnlessRetry(req.Action.Route + " takes no body, and can't be limited to some items; nothing was done")
 	}
 	for _, name := range slices.Sorted(maps.Keys(stray)) {

@@ -54,6 +54,9 @@ func Object(body []byte) (map[string]json.RawMessage, error) {
 	if fields != nil && err == nil {
 		return fields, nil
 	}
+	if IsEmptyList(body) {
+		return map[string]json.RawMessage{}, nil
+	}
 	if _, ok := errors.AsType[*json.SyntaxError](err); ok && len(bytes.TrimSpace(body)) > 0 {
 		return nil, explainSyntax(body)
 	}

@@ -57,6 +57,23 @@ func TestErrorsGiveCausePositionAndField(t *testing.T) {
 	}
 }
 
+func TestEmptyListCountsAsEmptyObject(t *testing.T) {
+	for body, want := range map[string]testBody{
+		`[]`: {}, " [\n] ": {}, `{"headers":[],"events":[]}`: {Headers: map[string]string{}, Events: []string{}},
+	} {
+		var got testBody
+		if err := Decode([]byte(body), &got); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%q: %+v, %v", body, got, err)
+		}
+	}
+
+	for _, body := range []string{`[`, `[]]`, `[[]]`, `{"headers":["a"]}`, `{"url":[]}`} {
+		if Decode([]byte(body), new(testBody)) == nil {
+			t.Errorf("%s was accepted", body)
+		}
+	}
+}
+
 func TestDecodeKnownNamesTheOtherFields(t *testing.T) {
 	var got testBody
 	unknown, err := DecodeKnown([]byte(`{"a":1, "timeout":5, "b":{"url":7}}`), &got)

@@ -121,7 +121,7 @@ func unmarshalList(raw json.RawMessage, list reflect.Value) bool {
 
 func unmarshalMap(raw json.RawMessage, object reflect.Value) bool {
 	var fields map[string]json.RawMessage
-	if json.Unmarshal(raw, &fields) != nil {
+	if !IsEmptyList(raw) && json.Unmarshal(raw, &fields) != nil {
 		return false
 	}
 

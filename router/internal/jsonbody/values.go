@@ -1,6 +1,7 @@
 package jsonbody
 
 import (
+	"bytes"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -15,6 +16,13 @@ func IsNull(raw json.RawMessage) bool { return len(raw) == 0 || string(raw) == "
 
 // IsEmpty reports whether a field is absent, null or the empty string.
 func IsEmpty(raw json.RawMessage) bool { return IsNull(raw) || string(raw) == `""` }
+
+// IsEmptyList reports whether a value is []. It counts as an empty object, because PHP encodes both in that way.
+func IsEmptyList(raw []byte) bool {
+	const space = " \t\r\n"
+	rest, isList := bytes.CutPrefix(bytes.TrimLeft(raw, space), []byte("["))
+	return isList && string(bytes.Trim(rest, space)) == "]"
+}
 
 // HasContent reports whether a value is more than a default that a client library fills in: null, "", 0, false, or a list or an object
 // of those. Flags inside an object are options and not content, so {"body":"","preview_url":true} has none.

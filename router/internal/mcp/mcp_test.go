@@ -33,7 +33,7 @@ func TestArgumentsAreReadAsModelsWriteThem(t *testing.T) {
 		{"list_chats", `{"limit":101}`, "limit must be an integer from 1 to 100"},
 		{"list_chats", `{"account":0}`, "account must be an integer of at least 1"},
 		{"list_chats", `{"unread":2}`, "unread must be true or false"},
-		{"list_chats", `[]`, "must be a JSON object"},
+		{"list_chats", `[1]`, "must be a JSON object"},
 	} {
 		args, err := parseArguments(json.RawMessage(row.given), toolNamed(t, row.tool).params)
 		if got := fmt.Sprint(args, err); !strings.Contains(got, row.want) || (err == nil) != strings.HasPrefix(row.want, "map[") {
