@@ -88,7 +88,7 @@ mcp-clients: build check-typescript
 	$(BIN)/bench mcp-clients --bin-dir $(BIN) --python $(BIN)/python-mcp --node $(BIN)/node24/node
 
 # Generates the TypeScript client, and checks it, the TypeScript test programs and the console with tsc in strict mode and with ESLint.
-# Needs Node.js 20 and npm.
+# router/docs/bot links to the client in router/clients, and checks it too. Needs Node.js 20 and npm.
 check-typescript:
 	deploy/install.sh npm
 	cd bench/interop/clients/typescript && npm ci --loglevel=error && npm run --silent build
@@ -97,7 +97,8 @@ check-typescript:
 	cd router/internal/console && npm ci --loglevel=error && npm run --silent check
 
 # Checks the Python programs that have type annotations with ruff and mypy.
-TYPED_PYTHON := router/docs/bot/bot.py router/docs/bot/test_bot.py bench/interop/openapi/spellings.py bench/interop/mcp/python/oauth.py
+TYPED_PYTHON := router/docs/bot/bot.py router/docs/bot/test_bot.py bench/interop/openapi/spellings.py bench/interop/mcp/python/oauth.py \
+                router/clients/session_manager.py bench/endtoend/testdata/clients/driver.py
 check-python:
 	deploy/install.sh python
 	python3 -m venv $(BIN)/python-lint
@@ -219,7 +220,7 @@ test-all: coverage test-raced test-unraced test-alone check-macos
 
 # Each of these runs a part of the Go tests, including the slow ones.
 test-raced test-unraced test-alone: test-%: test-programs test-deps
-	deploy/install.sh node-express npm patroni litestream pgbackrest seaweedfs
+	deploy/install.sh node-express npm php patroni litestream pgbackrest seaweedfs
 	@TEST_ALL=1 $(REPORT) json-$*
 
 # Runs each fuzz target for FUZZTIME, a minute by default. JOBS=4 runs four at once. PACKAGES="./router ./node/media" selects directories.

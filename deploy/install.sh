@@ -1,7 +1,7 @@
 #!/bin/sh
 # Installs missing dependencies of the tests and benchmarks. Needs Debian, and root or sudo. It changes no existing configuration.
 #   install.sh gcc postgres network docker nginx haproxy node-express npm python systemd openssl pgbouncer chromium promtool curl
-#              jq node debootstrap rpm libdeflate ffmpeg patroni pgbackrest litestream seaweedfs caddy
+#              jq node php debootstrap rpm libdeflate ffmpeg patroni pgbackrest litestream seaweedfs caddy
 # The last three don't come from Debian: litestream needs Go, and seaweedfs and caddy need micromamba.
 set -eu
 
@@ -54,6 +54,7 @@ for what in "$@"; do
     nginx | haproxy) [ -x "/usr/sbin/$what" ] || command -v "$what" >/dev/null || need="$need $what" ;;
     node-express) command -v node >/dev/null && [ -d /usr/share/nodejs/express ] || need="$need node-express" ;;
     node) command -v node >/dev/null || need="$need nodejs" ;;
+    php) php -m 2>/dev/null | grep -qx curl || need="$need php-cli php-curl" ;;
     npm) { command -v node && command -v npm; } >/dev/null || need="$need npm" ;;
     systemd) command -v systemd-analyze >/dev/null || need="$need systemd" ;;
     python) python3 -c 'import ensurepip, venv' 2>/dev/null || need="$need python3-venv" ;;

@@ -25,6 +25,7 @@ info:
     **Errors.** Handle errors by their `code`. A 503 means that the request had no effect, so retry it after `Retry-After`. A 502 or 504
     means that the outcome is unknown, so retry a message with the same `Idempotency-Key`. Any route can reject a malformed, slow or
     oversized request with 400, 408, 413 or 431. An unknown path returns 404. An unsupported method returns 405, or 404 on legacy routes.
+    A proxy's own 502, 503 or 504 has no JSON body, and its outcome is unknown too.
 
     **Compatibility.** Later releases add fields, error codes and event names. Ignore those that you don't know.
 
@@ -37,6 +38,7 @@ info:
     | String | A whole number without a sign, such as `7` for `"7"` |
     | Integer, number | In quotes, with an exponent, or with a zero fraction: `"86400"`, `86400.0` |
     | Boolean | In quotes and in any case, or as `1`, `0`, `"t"` or `"f"` |
+    | Empty object | `[]`, as PHP writes it, except in `link_preview` |
     | Time | Any time with an offset, such as `2027-01-05 09:00-0300`; Unix seconds or milliseconds since 2001-09-09 |
     | Phone number | With spaces, hyphens, periods or parentheses; with `+` or `00` in front; with a spreadsheet's `.0` at the end |
     | Time of day, day, zone | `9:00`, `09:00:00`; `Monday`; `america/sao_paulo` |
@@ -122,6 +124,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /usage:
     get:
       operationId: getUsage
@@ -168,6 +171,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /overview:
     get:
       operationId: getOverview
@@ -217,6 +221,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /session:
     get:
       operationId: getSession
@@ -258,6 +263,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: deleteSession
       tags: [accounts]
@@ -285,6 +291,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /session/start:
     post:
       operationId: startSession
@@ -323,6 +330,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /session/stop:
     post:
       operationId: stopSession
@@ -365,6 +373,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /session/restart:
     post:
       operationId: restartSession
@@ -404,6 +413,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /session/logout:
     post:
       operationId: logoutSession
@@ -445,6 +455,7 @@ paths:
         "502": {$ref: "#/components/responses/Unconfirmed"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /session/settings:
     get:
       operationId: getSettings
@@ -483,6 +494,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     patch:
       operationId: changeSettings
       tags: [accounts]
@@ -530,6 +542,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /session/plan:
     get:
       operationId: getPlan
@@ -561,6 +574,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     patch:
       operationId: changePlan
       tags: [accounts]
@@ -600,6 +614,7 @@ paths:
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /session/limits:
     get:
       operationId: getLimits
@@ -634,6 +649,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /presence:
     post:
       operationId: showPresence
@@ -659,6 +675,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /chats/{chat}/presence:
     put:
       operationId: watchPresence
@@ -684,6 +701,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: unwatchPresence
       tags: [chats]
@@ -707,6 +725,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /qr-code:
     get:
       operationId: getQRCode
@@ -735,6 +754,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /qr:
     get:
       operationId: getQR
@@ -763,6 +783,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /session/qr:
     get:
       operationId: getSessionQR
@@ -794,6 +815,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /session/link:
     post:
       operationId: createLink
@@ -831,6 +853,7 @@ paths:
         "422": {$ref: "#/components/responses/Rejected"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: revokeLinks
       tags: [linking]
@@ -848,6 +871,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /pairing-code:
     post:
       operationId: makePairingCode
@@ -881,6 +905,7 @@ paths:
         "422": {$ref: "#/components/responses/Rejected"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /passkey:
     get:
       operationId: getPasskey
@@ -906,6 +931,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     post:
       operationId: answerPasskey
       tags: [linking]
@@ -948,6 +974,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /passkey/confirm:
     post:
       operationId: confirmPasskey
@@ -978,6 +1005,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /send:
     post:
       operationId: send
@@ -1063,6 +1091,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /outbox:
     post:
       operationId: addOutboxItem
@@ -1146,6 +1175,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     get:
       operationId: listOutboxItems
       tags: [outbox]
@@ -1204,6 +1234,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: cancelOutboxTag
       tags: [outbox]
@@ -1239,6 +1270,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /outbox/check:
     post:
       operationId: checkRecipients
@@ -1277,6 +1309,7 @@ paths:
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /outbox/{id}:
     get:
       operationId: getOutboxItem
@@ -1313,6 +1346,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: cancelOutboxItem
       tags: [outbox]
@@ -1351,6 +1385,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /batches:
     get:
       operationId: listBatches
@@ -1392,6 +1427,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/BatchNotCounted"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /batches/{tag}:
     get:
       operationId: getBatch
@@ -1430,6 +1466,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/BatchNotCounted"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     patch:
       operationId: updateBatch
       tags: [outbox]
@@ -1472,6 +1509,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /messages/{id}/reaction:
     post:
       operationId: react
@@ -1523,6 +1561,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /messages/{id}:
     get:
       operationId: getMessage
@@ -1576,6 +1615,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     put:
       operationId: editMessage
       tags: [messages]
@@ -1627,6 +1667,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: revokeMessage
       tags: [messages]
@@ -1680,6 +1721,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /messages/{id}/forward:
     post:
       operationId: forwardMessage
@@ -1734,6 +1776,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /messages/{id}/recover:
     post:
       operationId: recoverMessage
@@ -1777,6 +1820,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /messages/{id}/pin:
     post:
       operationId: pinMessage
@@ -1829,6 +1873,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: unpinMessage
       tags: [messages]
@@ -1881,6 +1926,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /messages/{id}/vote:
     post:
       operationId: vote
@@ -1933,6 +1979,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /messages/{id}/order:
     get:
       operationId: getOrder
@@ -1978,6 +2025,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /messages/{id}/media:
     get:
       operationId: getMedia
@@ -2030,6 +2078,7 @@ paths:
           description: The requested range is outside the file.
           content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /messages/{id}/transcript:
     get:
       operationId: getTranscript
@@ -2074,6 +2123,7 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /chats/{chat}/read:
     post:
       operationId: markRead
@@ -2108,6 +2158,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /chats/{chat}/history:
     post:
       operationId: requestHistory
@@ -2150,6 +2201,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /chats/{chat}/typing:
     post:
       operationId: showTyping
@@ -2183,6 +2235,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /chats/{chat}/bot-pause:
     put:
       operationId: pauseBot
@@ -2222,6 +2275,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: resumeBot
       tags: [chats]
@@ -2249,6 +2303,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /contacts/{number}:
     get:
       operationId: getContact
@@ -2289,6 +2344,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     put:
       operationId: saveContact
       tags: [contacts]
@@ -2331,6 +2387,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /contacts/check:
     post:
       operationId: checkContacts
@@ -2382,6 +2439,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /groups:
     get:
       operationId: listGroups
@@ -2450,6 +2508,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     post:
       operationId: createGroup
       tags: [groups]
@@ -2511,6 +2570,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /groups/{id}:
     get:
       operationId: getGroup
@@ -2564,6 +2624,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     patch:
       operationId: changeGroup
       tags: [groups]
@@ -2624,6 +2685,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /groups/{id}/participants:
     post:
       operationId: changeMembers
@@ -2673,6 +2735,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /groups/{id}/picture:
     get:
       operationId: getGroupPicture
@@ -2711,6 +2774,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     put:
       operationId: setGroupPicture
       tags: [groups]
@@ -2752,6 +2816,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: removeGroupPicture
       tags: [groups]
@@ -2780,6 +2845,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /groups/{id}/invite:
     get:
       operationId: getGroupInvite
@@ -2814,6 +2880,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: revokeGroupInvite
       tags: [groups]
@@ -2848,6 +2915,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /groups/{id}/requests:
     get:
       operationId: listJoinRequests
@@ -2887,6 +2955,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     post:
       operationId: decideJoinRequests
       tags: [groups]
@@ -2931,6 +3000,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /groups/{id}/leave:
     post:
       operationId: leaveGroup
@@ -2960,6 +3030,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /groups/{id}/subgroups:
     get:
       operationId: listSubgroups
@@ -3003,6 +3074,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /groups/{id}/subgroups/{group}:
     put:
       operationId: linkSubgroup
@@ -3039,6 +3111,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: unlinkSubgroup
       tags: [groups]
@@ -3073,6 +3146,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /groups/invite/{code}:
     get:
       operationId: previewGroup
@@ -3123,6 +3197,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /channels:
     get:
       operationId: listChannels
@@ -3169,6 +3244,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     post:
       operationId: createChannel
       tags: [channels]
@@ -3220,6 +3296,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /channels/{id}:
     get:
       operationId: getChannel
@@ -3260,6 +3337,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /channels/{id}/follow:
     put:
       operationId: followChannel
@@ -3284,6 +3362,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: unfollowChannel
       tags: [channels]
@@ -3307,6 +3386,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /channels/{id}/messages:
     get:
       operationId: listChannelPosts
@@ -3353,6 +3433,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /channels/invite/{code}:
     get:
       operationId: getChannelByInvite
@@ -3400,6 +3481,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /groups/join:
     post:
       operationId: joinGroup
@@ -3438,6 +3520,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /contacts:
     get:
       operationId: listContacts
@@ -3482,6 +3565,7 @@ paths:
         "409": {$ref: "#/components/responses/Conflict"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /contacts/{number}/picture:
     get:
       operationId: getPicture
@@ -3521,6 +3605,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /profile:
     get:
       operationId: getProfile
@@ -3556,6 +3641,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     patch:
       operationId: changeProfile
       tags: [profile]
@@ -3600,6 +3686,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /profile/picture:
     put:
       operationId: setProfilePicture
@@ -3640,6 +3727,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: removeProfilePicture
       tags: [profile]
@@ -3662,6 +3750,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /profile/privacy:
     get:
       operationId: getPrivacy
@@ -3698,6 +3787,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     patch:
       operationId: changePrivacy
       tags: [profile]
@@ -3743,6 +3833,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /contacts/{number}/business:
     get:
       operationId: getBusinessProfile
@@ -3787,6 +3878,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /contacts/{number}/about:
     get:
       operationId: getAbout
@@ -3819,6 +3911,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /contacts/{number}/block:
     put:
       operationId: block
@@ -3848,6 +3941,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: unblock
       tags: [contacts]
@@ -3876,6 +3970,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /contacts/{number}/data:
     get:
       operationId: getPersonData
@@ -3917,6 +4012,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: forgetPerson
       tags: [contacts]
@@ -3957,6 +4053,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /blocklist:
     get:
       operationId: listBlocked
@@ -3985,6 +4082,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /chatwoot/{id}/{token}:
     post:
       operationId: receiveChatwootEvent
@@ -4012,6 +4110,7 @@ paths:
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /opt-outs:
     get:
       operationId: listOptOuts
@@ -4044,6 +4143,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     post:
       operationId: importOptOuts
       tags: [contacts]
@@ -4081,6 +4181,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /opt-outs/{number}:
     get:
       operationId: getOptOut
@@ -4113,6 +4214,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     put:
       operationId: addOptOut
       tags: [contacts]
@@ -4150,6 +4252,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: removeOptOut
       tags: [contacts]
@@ -4181,6 +4284,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /lids:
     get:
       operationId: listLIDs
@@ -4218,6 +4322,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /lids/{lid}:
     get:
       operationId: getLID
@@ -4249,6 +4354,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /calls/{id}/reject:
     post:
       operationId: rejectCall
@@ -4277,6 +4383,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /stories:
     post:
       operationId: postStory
@@ -4337,6 +4444,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /stories/{id}:
     delete:
       operationId: deleteStory
@@ -4376,6 +4484,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /sends/{id}:
     get:
       operationId: getSend
@@ -4405,6 +4514,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /chats:
     get:
       operationId: listChats
@@ -4477,6 +4587,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /chats/{chat}:
     get:
       operationId: getChat
@@ -4515,6 +4626,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     patch:
       operationId: updateChat
       tags: [chats]
@@ -4563,6 +4675,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: deleteChat
       tags: [chats]
@@ -4593,6 +4706,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /chats/{chat}/labels/{id}:
     put:
       operationId: attachLabel
@@ -4618,6 +4732,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: detachLabel
       tags: [labels]
@@ -4642,6 +4757,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /messages/{id}/star:
     put:
       operationId: starMessage
@@ -4679,6 +4795,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: unstarMessage
       tags: [messages]
@@ -4716,6 +4833,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /labels:
     get:
       operationId: listLabels
@@ -4746,6 +4864,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     post:
       operationId: createLabel
       tags: [labels]
@@ -4785,6 +4904,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /labels/{id}:
     patch:
       operationId: updateLabel
@@ -4823,6 +4943,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: deleteLabel
       tags: [labels]
@@ -4846,6 +4967,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /labels/{id}/chats:
     get:
       operationId: listLabeledChats
@@ -4882,6 +5004,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /chats/{chat}/messages:
     get:
       operationId: listMessages
@@ -4940,6 +5063,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: clearChat
       tags: [chats]
@@ -4971,6 +5095,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /messages:
     get:
       operationId: searchMessages
@@ -5023,6 +5148,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /events:
     get:
       operationId: streamEvents
@@ -5060,6 +5186,7 @@ paths:
         "410": {$ref: "#/components/responses/Gone"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /webhooks:
     get:
       operationId: listWebhooks
@@ -5109,6 +5236,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     post:
       operationId: createWebhook
       tags: [webhooks]
@@ -5166,6 +5294,7 @@ paths:
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /webhooks/{id}:
     get:
       operationId: getWebhook
@@ -5213,6 +5342,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     patch:
       operationId: changeWebhook
       tags: [webhooks]
@@ -5265,6 +5395,7 @@ paths:
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: deleteWebhook
       tags: [webhooks]
@@ -5284,6 +5415,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /webhooks/{id}/test:
     post:
       operationId: testWebhook
@@ -5311,6 +5443,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /webhooks/{id}/rotate-secret:
     post:
       operationId: rotateWebhookSecret
@@ -5360,6 +5493,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /webhooks/{id}/redrive:
     post:
       operationId: redriveWebhook
@@ -5383,6 +5517,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /webhooks/{id}/pause:
     post:
       operationId: pauseWebhook
@@ -5435,6 +5570,7 @@ paths:
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /webhooks/{id}/attempts:
     get:
       operationId: listWebhookAttempts
@@ -5464,6 +5600,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /webhooks/{id}/deliveries:
     get:
       operationId: listDeadLetters
@@ -5490,6 +5627,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /status:
     get:
       operationId: getStatus
@@ -5525,6 +5663,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /connect:
     post:
       operationId: connect
@@ -5548,6 +5687,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /disconnect:
     post:
       operationId: disconnect
@@ -5571,6 +5711,7 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /api/session-manager/sessions/{instance}:
     get:
       operationId: getHubSession
@@ -5593,6 +5734,7 @@ paths:
         "404": {$ref: "#/components/responses/LegacyNotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /api/session-manager/sessions/{instance}/qr:
     post:
       operationId: getHubQR
@@ -5617,6 +5759,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /api/whatsapp/{cliente}/status:
     get:
       operationId: getFrontStatus
@@ -5638,6 +5781,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /keys:
     get:
       operationId: listKeys
@@ -5672,6 +5816,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     post:
       operationId: createKey
       tags: [operator]
@@ -5711,6 +5856,7 @@ paths:
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /keys/{name}:
     get:
       operationId: getKeyByName
@@ -5744,6 +5890,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     patch:
       operationId: changeKey
       tags: [operator]
@@ -5787,6 +5934,7 @@ paths:
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: deleteKey
       tags: [operator]
@@ -5811,6 +5959,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /keys/{name}/rotate-secret:
     post:
       operationId: rotateKeySecret
@@ -5856,6 +6005,7 @@ paths:
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /audit:
     get:
       operationId: listActs
@@ -5896,6 +6046,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /owners/{cliente}:
     get:
       operationId: getOwner
@@ -5920,6 +6071,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /owners/{cliente}/target:
     put:
       operationId: moveCliente
@@ -5947,6 +6099,7 @@ paths:
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: leaveCliente
       tags: [operator]
@@ -5967,6 +6120,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /drains/{node}:
     put:
       operationId: drainNode
@@ -5989,6 +6143,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: undrainNode
       tags: [operator]
@@ -6010,6 +6165,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /cluster:
     get:
       operationId: getCluster
@@ -6029,6 +6185,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /cluster/missing:
     get:
       operationId: listMissingNodes
@@ -6049,6 +6206,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /cluster/missing/{node}:
     delete:
       operationId: dismissMissingNode
@@ -6071,6 +6229,7 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /metrics:
     get:
       operationId: getMetrics
@@ -6087,6 +6246,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /:
     get:
       operationId: showConsole
@@ -6102,6 +6262,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /console.js:
     get:
       operationId: getScript
@@ -6114,6 +6275,7 @@ paths:
         "400": {$ref: "#/components/responses/BadRequest"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /console.css:
     get:
       operationId: getStyle
@@ -6126,6 +6288,7 @@ paths:
         "400": {$ref: "#/components/responses/BadRequest"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /console/{file}:
     get:
       operationId: getScriptPart
@@ -6141,6 +6304,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /link:
     get:
       operationId: showLinkPage
@@ -6153,6 +6317,7 @@ paths:
         "400": {$ref: "#/components/responses/BadRequest"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /link/{file}:
     get:
       operationId: getLinkPagePart
@@ -6168,6 +6333,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /link/status:
     get:
       operationId: getLinkPageStatus
@@ -6187,6 +6353,7 @@ paths:
         "410": {$ref: "#/components/responses/Gone"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /link/pairing-code:
     post:
       operationId: makeLinkPagePairingCode
@@ -6212,6 +6379,7 @@ paths:
         "422": {$ref: "#/components/responses/Rejected"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /docs:
     get:
       operationId: showDocs
@@ -6224,6 +6392,7 @@ paths:
         "400": {$ref: "#/components/responses/BadRequest"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /docs/{file}:
     get:
       operationId: getDocsPart
@@ -6239,6 +6408,23 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
+  /clients/{file}:
+    get:
+      operationId: getClientSource
+      tags: [console]
+      summary: Download a client
+      description: Returns the client for Python (`session_manager.py`) or TypeScript (`session-manager.ts`).
+      security: []
+      parameters:
+        - {name: file, in: path, description: The file's name., required: true, schema: {type: string}, example: session_manager.py}
+      responses:
+        "200": {description: The source code., content: {text/plain: {schema: {type: string}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /mcp:
     post:
       operationId: sendMCPMessage
@@ -6289,6 +6475,7 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /key:
     get:
       operationId: getKey
@@ -6310,6 +6497,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /openapi.yaml:
     get:
       operationId: getOpenAPI
@@ -6323,6 +6511,7 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /health:
     get:
       operationId: getHealth
@@ -6363,6 +6552,7 @@ paths:
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/Readiness"}, example: {status: ready, node: node1}}}
         "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /{id}/messages:
     post:
       operationId: cloudMessages
@@ -6397,6 +6587,7 @@ paths:
         "500": {$ref: "#/components/responses/CloudRejected"}
         "503": {$ref: "#/components/responses/CloudRetryLater"}
         "504": {$ref: "#/components/responses/CloudRejected"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /{id}/media:
     post:
       operationId: cloudUpload
@@ -6424,6 +6615,7 @@ paths:
         "500": {$ref: "#/components/responses/CloudRejected"}
         "503": {$ref: "#/components/responses/CloudRetryLater"}
         "504": {$ref: "#/components/responses/CloudRejected"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /{id}/phone_numbers:
     get:
       operationId: cloudNumbers
@@ -6446,6 +6638,7 @@ paths:
         "404": {$ref: "#/components/responses/CloudPathNotFound"}
         "429": {$ref: "#/components/responses/CloudRetryLater"}
         "503": {$ref: "#/components/responses/CloudRetryLater"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /{id}/message_templates:
     get:
       operationId: cloudTemplates
@@ -6468,6 +6661,7 @@ paths:
         "404": {$ref: "#/components/responses/CloudPathNotFound"}
         "429": {$ref: "#/components/responses/CloudRetryLater"}
         "503": {$ref: "#/components/responses/CloudRetryLater"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /{id}/subscribed_apps:
     get:
       operationId: cloudApps
@@ -6490,6 +6684,7 @@ paths:
         "404": {$ref: "#/components/responses/CloudPathNotFound"}
         "429": {$ref: "#/components/responses/CloudRetryLater"}
         "503": {$ref: "#/components/responses/CloudRetryLater"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     post:
       operationId: cloudSubscribe
       tags: [cloud-api]
@@ -6513,6 +6708,7 @@ paths:
         "404": {$ref: "#/components/responses/CloudPathNotFound"}
         "429": {$ref: "#/components/responses/CloudRetryLater"}
         "503": {$ref: "#/components/responses/CloudRetryLater"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: cloudUnsubscribe
       tags: [cloud-api]
@@ -6534,6 +6730,7 @@ paths:
         "404": {$ref: "#/components/responses/CloudPathNotFound"}
         "429": {$ref: "#/components/responses/CloudRetryLater"}
         "503": {$ref: "#/components/responses/CloudRetryLater"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /{id}:
     get:
       operationId: cloudGet
@@ -6559,6 +6756,7 @@ paths:
         "500": {$ref: "#/components/responses/CloudRejected"}
         "503": {$ref: "#/components/responses/CloudRetryLater"}
         "504": {$ref: "#/components/responses/CloudRejected"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     post:
       operationId: cloudSetUp
       tags: [cloud-api]
@@ -6583,6 +6781,7 @@ paths:
         "404": {$ref: "#/components/responses/CloudPathNotFound"}
         "429": {$ref: "#/components/responses/CloudRetryLater"}
         "503": {$ref: "#/components/responses/CloudRetryLater"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
     delete:
       operationId: cloudDeleteFile
       tags: [cloud-api]
@@ -6606,6 +6805,7 @@ paths:
         "500": {$ref: "#/components/responses/CloudRejected"}
         "503": {$ref: "#/components/responses/CloudRetryLater"}
         "504": {$ref: "#/components/responses/CloudRejected"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /{id}/content:
     get:
       operationId: cloudContent
@@ -6630,6 +6830,7 @@ paths:
         "500": {$ref: "#/components/responses/CloudRejected"}
         "503": {$ref: "#/components/responses/CloudRetryLater"}
         "504": {$ref: "#/components/responses/CloudRejected"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /debug_token:
     get:
       operationId: cloudToken
@@ -6654,6 +6855,7 @@ paths:
         "403": {$ref: "#/components/responses/CloudRejected"}
         "429": {$ref: "#/components/responses/CloudRetryLater"}
         "503": {$ref: "#/components/responses/CloudRetryLater"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
 webhooks:
   event:
     post:
@@ -13059,27 +13261,32 @@ components:
     Unconfirmed:
       description: The credentials are deleted, but WhatsApp didn't confirm the logout. Check the phone's list of linked devices.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}, text/html: {schema: {type: string}}}
     Unavailable:
       description: The request had no effect. Retry after `Retry-After`.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}, Retry-After: {$ref: "#/components/headers/RetryAfter"}}
-      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}, text/html: {schema: {type: string}}}
     OutcomeUnknown:
       description: The request may or may not have taken effect. Retry it, with the same `Idempotency-Key` if it had one.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}, text/html: {schema: {type: string}}}
+    ProxyError:
+      description: >-
+        A proxy in front of the nodes responded, usually with 502, 503 or 504. The body isn't the API's JSON. The request may have taken
+        effect, so retry a message only with the same `Idempotency-Key`.
+      content: {text/html: {schema: {type: string}}}
     BatchNotCounted:
       description: "`BATCH_NOT_COUNTED`: a batch is too large to count in time."
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}, text/html: {schema: {type: string}}}
     CloudRejected:
       description: The request failed. The error has the Cloud API's shape.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-      content: {application/json: {schema: {$ref: "#/components/schemas/CloudErrorResponse"}}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/CloudErrorResponse"}}, text/html: {schema: {type: string}}}
     CloudRetryLater:
       description: The request failed temporarily. Retry after `Retry-After`.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}, Retry-After: {$ref: "#/components/headers/RetryAfter"}}
-      content: {application/json: {schema: {$ref: "#/components/schemas/CloudErrorResponse"}}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/CloudErrorResponse"}}, text/html: {schema: {type: string}}}
     CloudPathNotFound:
       description: The path doesn't start with a numeric ID, so it isn't a Cloud API route.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}

@@ -47,7 +47,7 @@ func (f *outboxFixture) addBotWebhook(quietSeconds int, otherEvents ...string) *
 
 	f.call("POST", "/webhooks", object{
 		"url": server.URL, "events": append(otherEvents, "message"), "burst": object{"quiet_seconds": quietSeconds},
-		"unless_bot_paused": true, "signature": "github", "timeout_seconds": 60,
+		"unless_bot_paused": true, "timeout_seconds": 60,
 	}, http.StatusCreated, &r.webhook)
 	return r
 }

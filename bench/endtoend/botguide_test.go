@@ -34,18 +34,11 @@ func withGuideBots(t *testing.T, test func(t *testing.T, command []string)) {
 	testbin.DependOn(t, botDir)
 	t.Run("Python", func(t *testing.T) {
 		t.Parallel()
-		test(t, []string{testbin.Require(t, "python3", "python"), botDir + "/bot.py"})
+		test(t, pythonWithClient(t, botDir+"/bot.py"))
 	})
 	t.Run("TypeScript", func(t *testing.T) {
-		testbin.Slow(t) // it downloads the compiler
 		t.Parallel()
-		dir := t.TempDir()
-		build := exec.CommandContext(t.Context(), "sh", "-c", `cp -L "$0"/*.* "$0"/.npmrc "$1" && cd "$1" && "$2" ci && "$2" run build`,
-			botDir, dir, testbin.Require(t, "npm", "npm"))
-		if out, err := build.CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, out)
-		}
-		test(t, []string{testbin.Require(t, "node", "node"), filepath.Join(dir, "dist/bot.js")})
+		test(t, typeScriptWithClient(t, botDir+"/bot.ts"))
 	})
 }
 

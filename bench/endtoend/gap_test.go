@@ -115,7 +115,7 @@ func TestGapOfAStoppedAccountIsRecovered(t *testing.T) {
 
 	testbin.DependOn(t, botDir)
 	model := startFakeModel(t, func(context.Context, []string) (string, int) { return "Noted", http.StatusOK })
-	f.startGuideBot([]string{testbin.Require(t, "python3", "python"), botDir + "/bot.py"}, 1, model)
+	f.startGuideBot(pythonWithClient(t, botDir+"/bot.py"), 1, model)
 	_, _, err = f.do(f.node, "POST", "/session/start", f.c)
 	f.must(err)
 	f.link(f.own)

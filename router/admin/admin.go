@@ -91,7 +91,7 @@ func (h *Handler) reject(req *call.Request, err error) call.Response {
 // Routes returns this package's rows of the route table.
 func (h *Handler) Routes() []call.Action {
 	return slices.Concat(h.clusterRoutes(), h.overviewRoutes(), h.keyRoutes(), h.auditRoutes(), h.webhookRoutes(), h.usageRoutes(),
-		pageRoutes(h.cfg.OpenAPI))
+		clientRoutes(), pageRoutes(h.cfg.OpenAPI))
 }
 
 // handlerFunc serves a request at the node that received it.

@@ -83,7 +83,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		}
 		fmt.Fprintf(o.Out, "ok      the %s client sends a text and a file, reads an error and an event, and downloads a file\n", p.language)
 	}
-	return nil
+	return checkGuide(ctx, o, c.Nodes()[0].URL(), key)
 }
 
 // check runs the program with the document on its standard input, and acts as its recipient.

@@ -1,11 +1,9 @@
 """A WhatsApp bot that answers customers with a language model, and calls for a person when it can't help."""
 
-import hmac
 import json
 import os
 import re
 import time
-from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor, wait
 from datetime import datetime
 from functools import lru_cache
@@ -14,8 +12,10 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from itertools import takewhile
 from typing import Any
 from urllib.error import HTTPError
-from urllib.parse import quote, urljoin
+from urllib.parse import quote
 from urllib.request import Request, urlopen
+
+from session_manager import Client, GatewayError, verify_webhook
 
 Object = dict[str, Any]
 
@@ -29,7 +29,7 @@ If nothing needs to be said, such as after thanks, write only {SILENCE}.
 If the customer wants a person, or you can't help, say that a colleague will answer, and end with {HANDOVER}."""
 FALLBACK = "A colleague will answer you soon."
 PATIENCE = int(env.get("BOT_PATIENCE", 120))  # How many seconds a customer waits for a model that is down.
-SECRET = env["BOT_SECRET"].encode()
+SECRET = env["BOT_SECRET"]
 
 
 class NoReplyNeeded(Exception):
@@ -58,7 +58,7 @@ def answer(event: Object) -> None:
         reply = {"to": burst["chat"], "message": words, "markdown": True, "unless_bot_paused": True}
         if burst["is_group"]:
             reply["reply_to"] = {"id": burst["messages"][-1]["id"], "sender": burst["messages"][-1]["from"]}
-        whatsapp(account, "POST /send", reply, key=event["id"], before_retry=lambda: read_chat(account, burst))
+        whatsapp(account, "POST /send", reply, key=event["id"], before_retry=lambda _: read_chat(account, burst))
     if HANDOVER in text:
         whatsapp(account, f"PUT /chats/{burst['chat']}/bot-pause", {"minutes": 60, "needs_person": True})
     whatsapp(account, f"POST /chats/{burst['chat']}/read", {})
@@ -83,7 +83,7 @@ def answer_change(event: Object) -> None:
 
 
 def latest_messages(account: str, chat: str) -> list[Object]:
-    return list(json.loads(whatsapp(account, f"GET /chats/{chat}/messages?limit=20"))["messages"])
+    return list(whatsapp(account, f"GET /chats/{chat}/messages?limit=20")["messages"])
 
 
 def read_chat(account: str, burst: Object) -> list[Object]:
@@ -180,7 +180,7 @@ def describe(account: str, message: Object) -> str:
     try:
         if message.get("type") in ("voice", "order"):
             return text + "\n" + open_message(account, message["chat"], message["id"], message["type"])
-    except (Unavailable, RuntimeError) as error:  # One bad file must not block its chat.
+    except (Unavailable, GatewayError) as error:  # One bad file must not block its chat.
         print("A message can't be opened:", error)
         return text + "\n[It can't be opened. Ask for it as text.]"
     return text
@@ -189,10 +189,16 @@ def describe(account: str, message: Object) -> str:
 @lru_cache(maxsize=1000)
 def open_message(account: str, chat: str, message_id: str, kind: str) -> str:
     part = "transcript" if kind == "voice" else "order"
-    content = json.loads(whatsapp(account, f"GET /messages/{quote(message_id, safe='')}/{part}?chat={chat}", seconds=15))
+    route = f"GET /messages/{quote(message_id, safe='')}/{part}?chat={chat}"
+    content = whatsapp(account, route, seconds=15, before_retry=only_in_outage)
     if kind == "voice":
         return str(content["text"]) or "[Silence]"
     return "\n".join(f"{item['quantity']} x {item['name']}" for item in content["items"])
+
+
+def only_in_outage(error: GatewayError) -> None:
+    if error.status in (424, 429):  # The customer shouldn't wait for a transcription that has failed.
+        raise error
 
 
 def show(account: str, burst: Object, state: str) -> None:
@@ -200,35 +206,18 @@ def show(account: str, burst: Object, state: str) -> None:
     whatsapp(account, f"POST /chats/{burst['chat']}/typing", {"state": state, "unless_bot_paused": True, **duration})
 
 
-def whatsapp(
-    account: str, route: str, body: object = None, key: str = "", seconds: int = 45, before_retry: Callable[[], object] = lambda: None
-) -> bytes:
-    """Call the gateway, and retry for long enough to outlast a failover."""
+def whatsapp(account: str, route: str, body: Object | None = None, key: str = "", seconds: int = 45, **options: Any) -> Object:
     method, path = route.split()
-    headers = {"X-Cliente-Id": account, "X-API-Key": env.get("GATEWAY_KEY", ""), "Idempotency-Key": key, "Prefer": "wait=20"}
-    data = json.dumps(body).encode() if body is not None else None
-    request = Request(urljoin(env["GATEWAY_URL"], path), data, {name: value for name, value in headers.items() if value}, method=method)
-
-    deadline = time.monotonic() + seconds
-    while time.monotonic() < deadline:
-        try:
-            with urlopen(request, timeout=40) as response:
-                return bytes(response.read())
-        except HTTPError as error:
-            details = error.read()
-            if b"IDEMPOTENCY_KEY_REUSED" in details:  # The burst has its reply already.
-                return details
-            if any(code in details for code in (b"BOT_PAUSED", b"RECIPIENT_OPTED_OUT", b"ACCOUNT_SUSPENDED")):
-                raise NoReplyNeeded from error
-            is_daily_limit = error.code == 429 and "/transcript?" in path
-            if is_daily_limit or error.code not in (429, 502, 503, 504):
-                raise RuntimeError(details) from error
-        except (OSError, HTTPException) as error:
-            print("The gateway is unreachable:", error)
-
-        time.sleep(1)
-        before_retry()
-    raise Unavailable(route)
+    options |= {"retry_seconds": seconds, "headers": {"Prefer": "wait=20"}}
+    client = Client(env["GATEWAY_URL"], account=account, key=env.get("GATEWAY_KEY"), **options)
+    try:
+        return client.request(method, path, body, idempotency_key=key)
+    except GatewayError as error:
+        if error.code == "IDEMPOTENCY_KEY_REUSED":  # The burst has its reply already.
+            return {}
+        if error.code in ("BOT_PAUSED", "RECIPIENT_OPTED_OUT", "ACCOUNT_SUSPENDED"):
+            raise NoReplyNeeded from error
+        raise Unavailable(error) if error.temporary else error
 
 
 def model(turns: list[dict[str, str]]) -> Any:
@@ -251,12 +240,11 @@ class Webhook(BaseHTTPRequestHandler):
     error_message_format = "%(explain)s"  # The webhook's attempts show it.
 
     def do_POST(self) -> None:
-        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        signature = "sha256=" + hmac.digest(SECRET, body, "sha256").hex()
-        if not hmac.compare_digest(self.headers.get("X-Hub-Signature-256", "").encode(), signature.encode()):
-            return self.send_error(401, explain="BOT_SECRET is not this webhook's secret")
+        try:
+            event = verify_webhook(self.rfile.read(int(self.headers.get("Content-Length", 0))), self.headers, SECRET)
+        except GatewayError as error:
+            return self.send_error(401, explain=error.message)
 
-        event = json.loads(body)
         if event["event"] == "message":
             return self.send_error(400, explain="The webhook needs the field burst")
 

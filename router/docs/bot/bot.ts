@@ -1,8 +1,9 @@
 // A WhatsApp bot that answers customers with a language model, and calls for a person when it can't help.
-import { createHmac, timingSafeEqual } from 'node:crypto'
 import { createServer } from 'node:http'
 import { buffer } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
+
+import { Client, type ClientOptions, GatewayError, verifyWebhook } from './session-manager.ts'
 
 type Message = {
   id: string
@@ -28,7 +29,8 @@ type BurstEvent = Envelope<'message.burst', Burst>
 type ChangeEvent = Envelope<'message.edited' | 'message.reaction', Message & { refers_to?: { id: string } }>
 type PersonEvent = Envelope<'chat.needs_person', { chat: string; reason: string }>
 type Content = string | { type: string; text?: string }[]
-type CallOptions = { body?: object; key?: string; seconds?: number; beforeRetry?: () => Promise<unknown> }
+type Opened = { text: string; items: { name: string; quantity: number }[] }
+type CallOptions = { body?: object; key?: string } & Pick<ClientOptions, 'retrySeconds' | 'beforeRetry'>
 
 const env = process.env
 const handover = '[PERSON]'
@@ -90,7 +92,7 @@ async function answerChange(event: ChangeEvent): Promise<void> {
 }
 
 async function latestMessages(account: number, chat: string): Promise<Message[]> {
-  return JSON.parse(await (await whatsapp(account, `GET /chats/${chat}/messages?limit=20`)).text()).messages
+  return (await whatsapp(account, `GET /chats/${chat}/messages?limit=20`)).messages as Message[]
 }
 
 /** Returns the chat as it is now, ending with the burst's messages. */
@@ -198,10 +200,14 @@ async function describe(account: number, m: Message): Promise<string> {
 
 async function openMessage(account: number, m: Message): Promise<string> {
   const part = m.type === 'voice' ? 'transcript' : 'order'
-  const content = await whatsapp(account, `GET /messages/${encodeURIComponent(m.id)}/${part}?chat=${m.chat}`, { seconds: 15 })
-  const { text, items }: { text: string; items: { name: string; quantity: number }[] } = JSON.parse(await content.text())
+  const route = `GET /messages/${encodeURIComponent(m.id)}/${part}?chat=${m.chat}`
+  const { text, items } = (await whatsapp(account, route, { retrySeconds: 15, beforeRetry: onlyInOutage })) as Opened
   if (m.type === 'voice') return text || '[Silence]'
   return items.map(item => `${item.quantity} x ${item.name}`).join('\n')
+}
+
+function onlyInOutage(error: GatewayError): void {
+  if ([424, 429].includes(error.status)) throw error // The customer shouldn't wait for a transcription that has failed.
 }
 
 async function show(account: number, burst: Burst, state: 'typing' | 'paused'): Promise<void> {
@@ -209,24 +215,14 @@ async function show(account: number, burst: Burst, state: 'typing' | 'paused'): 
   await whatsapp(account, `POST /chats/${burst.chat}/typing`, { body })
 }
 
-/** Calls the gateway, and retries for long enough to outlast a failover. */
-async function whatsapp(account: number, route: string, { body, key = '', seconds = 45, beforeRetry }: CallOptions = {}): Promise<Blob> {
+async function whatsapp(account: number, route: string, { body, key, ...retries }: CallOptions = {}): Promise<Record<string, unknown>> {
   const [method, path] = route.split(' ')
-  const all = { 'X-Cliente-Id': String(account), 'X-API-Key': env.GATEWAY_KEY ?? '', 'Idempotency-Key': key, Prefer: 'wait=20' }
-  const request = { method, headers: Object.entries(all).filter(([, value]) => value), body: JSON.stringify(body) }
-
-  for (const deadline = Date.now() + seconds * 1000; Date.now() < deadline; await sleep(1000).then(beforeRetry)) {
-    const response = await fetch(new URL(path, env.GATEWAY_URL), request).catch(error => console.error(error))
-    const content = await response?.blob().catch(error => console.error(error))
-    if (response?.status === 429 && path.includes('/transcript?')) throw new Error('The daily limit on transcription is reached')
-    if (!response || !content || [429, 502, 503, 504].includes(response.status)) continue
-    if (response.ok) return content
-
-    const details = await content.text()
-    if (details.includes('IDEMPOTENCY_KEY_REUSED')) return content // The burst has its reply already.
-    throw /BOT_PAUSED|RECIPIENT_OPTED_OUT|ACCOUNT_SUSPENDED/.test(details) ? new NoReplyNeeded() : new Error(details)
-  }
-  throw new Unavailable(route)
+  const options = { account, key: env.GATEWAY_KEY, headers: { Prefer: 'wait=20' }, retrySeconds: 45, ...retries }
+  return new Client(env.GATEWAY_URL ?? '', options).request(method, path, body, { idempotencyKey: key }).catch(error => {
+    if (error.code === 'IDEMPOTENCY_KEY_REUSED') return {} // The burst has its reply already.
+    if (['BOT_PAUSED', 'RECIPIENT_OPTED_OUT', 'ACCOUNT_SUSPENDED'].includes(error.code)) throw new NoReplyNeeded()
+    throw error.temporary ? new Unavailable(String(error)) : error
+  })
 }
 
 async function model(turns: object[]): Promise<Content | null> {
@@ -248,13 +244,7 @@ if (!secret) throw new Error('BOT_SECRET is not set')
 createServer(async (request, response) => {
   try {
     const body = await buffer(request)
-    const expected = Buffer.from('sha256=' + createHmac('sha256', secret).update(body).digest('hex'))
-    const signature = Buffer.from(String(request.headers['x-hub-signature-256']))
-    if (signature.length !== expected.length || !timingSafeEqual(signature, expected)) {
-      return response.writeHead(401).end("BOT_SECRET is not this webhook's secret")
-    }
-
-    const event: BurstEvent | ChangeEvent | PersonEvent | { event: 'message' } = JSON.parse(body.toString())
+    const event = verifyWebhook<BurstEvent | ChangeEvent | PersonEvent | { event: 'message' }>(body, request.headers, secret)
     if (event.event === 'message') return response.writeHead(400).end('The webhook needs the field burst')
     if (event.event === 'message.burst') await answer(event)
     if (event.event === 'message.edited' || event.event === 'message.reaction') await answerChange(event)
@@ -264,6 +254,7 @@ createServer(async (request, response) => {
     response.writeHead(204).end()
   } catch (error) {
     if (error instanceof NoReplyNeeded) return response.writeHead(204).end()
+    if (error instanceof GatewayError && error.code === 'INVALID_SIGNATURE') return response.writeHead(401).end(error.message)
     console.error(error)
     response.writeHead(error instanceof Unavailable ? 503 : 500).end(String(error)) // The burst is delivered again.
   }

@@ -44,7 +44,7 @@ def test(gateway: str, emulator: str) -> None:
     threading.Thread(target=model.serve_forever, daemon=True).start()
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = str(free.getsockname()[1])
-    webhook = call(f"{gateway}/webhooks", {"url": f"http://127.0.0.1:{port}", "events": ["message"], "burst": {}, "signature": "github"})
+    webhook = call(f"{gateway}/webhooks", {"url": f"http://127.0.0.1:{port}", "events": ["message"], "burst": {}})
 
     settings = {"GATEWAY_URL": gateway, "MODEL_URL": f"http://127.0.0.1:{model.server_port}", "CHAT_MODEL": "fake"}
     bot = subprocess.Popen(sys.argv[1:], env={**os.environ, **settings, "BOT_SECRET": webhook["secret"], "BOT_PORT": port})

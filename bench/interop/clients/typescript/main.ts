@@ -32,7 +32,8 @@ const { port } = server.address() as AddressInfo
 const { data: webhook } = await createWebhook({ body: { url: `http://127.0.0.1:${port}/` }, throwOnError: true })
 
 const { error } = await send({ body: { to: '5491199999999', message: 'Hello' } })
-assert.equal(error?.code, 'NOT_ON_WHATSAPP')
+assert(typeof error === 'object') // a proxy's error is a string
+assert.equal(error.code, 'NOT_ON_WHATSAPP')
 
 const { data: text } = await send({ body: { to, message: 'Hello from TypeScript' }, throwOnError: true })
 

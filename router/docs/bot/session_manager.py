@@ -1,0 +1,1 @@
+../../clients/session_manager.py
