@@ -21,6 +21,8 @@ def readings(value: Any) -> Iterator[Any]:
         return
     if isinstance(value, list):
         yield from map(list, itertools.islice(itertools.product(*map(readings, value)), MAX_READINGS))
+        if not value:
+            yield {}
         return
 
     yield value
