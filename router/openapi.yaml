@@ -8181,6 +8181,32 @@ components:
         redundancy: {$ref: "#/components/schemas/Redundancy"}
         rollback: {$ref: "#/components/schemas/Rollback"}
         backup: {$ref: "#/components/schemas/Backup"}
+        activity:
+          type: array
+          description: The last 50 joins, losses and drains, newest first. Absent while the node starts.
+          items: {$ref: "#/components/schemas/ClusterActivity"}
+    ClusterActivity:
+      type: object
+      required: [at, kind, node, lease]
+      properties:
+        at: {type: string, format: date-time, description: When the change was seen.}
+        kind:
+          type: string
+          description: "`left` is a shutdown, `failed` an exit without one, and `lost` any other end of a lease. The last four are states."
+          enum: [joined, left, failed, lost, drained, resting, cutoff, ready]
+        node: {type: string, description: The node's name.}
+        lease: {type: string, description: The ID of the node's lease in etcd.}
+        recovery: {$ref: "#/components/schemas/FailoverRecovery"}
+    FailoverRecovery:
+      type: object
+      description: What became of the accounts of a `failed` or `lost` node. Absent until the first check, after about a second.
+      required: [accounts, back]
+      properties:
+        accounts: {type: integer, description: The node's linked accounts that aren't stopped.}
+        back: {type: integer, description: How many of them were `READY` again by the last check.}
+        seconds:
+          type: number
+          description: From the failure until the last of those logged in. An estimate for `lost`. Absent if unknown, or if none had to.
     Backup:
       type: object
       description: What the responding node's backup container has reported. Absent without one. Its problems are in `troubles`.
@@ -8239,6 +8265,7 @@ components:
         vouched_by: {type: string}
         version: {type: string, description: The version of the node's program.}
         keep_rollback: {type: boolean, description: Whether the node has `--keep-rollback`.}
+        pid: {type: integer, description: The node's process ID. Present only with `--emulator` or `--emulator-console`.}
     CommandAccepted:
       type: object
       required: [ok]
@@ -8558,7 +8585,7 @@ components:
           $ref: "#/components/schemas/AccountID"
           description: The account of requests without `X-Cliente-Id`, if the key has several accounts and a default.
         secret_ends: {type: string, format: date-time, description: "When the request's secret ends, if a rotation has replaced it."}
-        emulator: {type: boolean, description: "Present and `true` if the node runs with `--emulator`, so that nothing reaches WhatsApp."}
+        emulator: {type: boolean, description: "Present and `true` if the node runs with `--emulator` or `--emulator-console`."}
     DeadLetter:
       type: object
       description: An event that couldn't be delivered and is no longer retried.

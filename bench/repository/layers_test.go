@@ -69,11 +69,11 @@ var layers = [][]string{
 	{"node/cluster/etcd", "node/cluster/claims"},
 	{"node/cluster/liveness", "node/cluster/takeover", "node/cluster/internal/fake"},
 	{"node/cluster/placement", "node/cluster/liveness/livenesstest"},
-	{"node/cluster/reconcile"},
+	{"node/cluster/reconcile", "node/cluster/activity"},
 
 	// HTTP and forwarding.
 	{"router/keys", "router/listener", "router/internal/console", "router/internal/jsonbody", "router/internal/markdown"},
-	{"router/docs", "deploy/docs"},
+	{"router/clients", "router/docs", "deploy/docs"},
 	{"router/manual"},
 	{"router/call", "router/internal/form", "router/internal/quota", "router/internal/sse"},
 	{"router/peer", "router/internal/accesslog", "router/internal/cloud", "router/internal/mcp", "router/internal/rest"},

@@ -45,6 +45,7 @@ var serveDocs = map[string]valueDoc{
 	"--device-name":         {"NAME", "Name that phones show under Linked devices.", ""},
 	"--whatsapp-version":    {"2.3000.N", "Pin the WhatsApp Web version that the node reports.", "the latest, checked daily"},
 	"--whatsapp-endpoint":   {"URL", "Connect to an emulator that you run yourself, at ws://HOST:PORT/ws/chat.", "the real WhatsApp"},
+	"--emulator-console":    {"", "Let the console play the phones of the local emulator at --whatsapp-endpoint.", ""},
 	"--whatsapp-root-key":   {"HEX", "Root key that the emulator at --whatsapp-endpoint prints (64 hex digits).", ""},
 	"--start-rate":          {"N", "Maximum accounts to start per second. 0 means no limit.", ""},
 	"--max-sessions":        {"N", "Maximum accounts on this node. With 0, only the open file limit applies.", ""},
