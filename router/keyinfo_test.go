@@ -45,6 +45,7 @@ func TestKeyShowsWhatItAllows(t *testing.T) {
 		}
 	}
 	for path, want := range map[string]int{"/key": 401, "/openapi.yaml": 401, "/docs": 200, "/docs/docs.js": 200, "/docs/nothing.js": 404,
+		"/manual": 200, "/manual/": 200, "/manual/operator/backups": 200, "/manual/nothing": 404, "/llms.txt": 200,
 		"/clients/session_manager.py": 200, "/clients/session-manager.ts": 200, "/clients/clients.go": 404,
 		"/console/lib/api.js": 200, "/console/page.js": 404} {
 		if got := fetch(t, "GET", "http://"+r.public+path, ""); got.code != want {

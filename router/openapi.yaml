@@ -6425,6 +6425,54 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "503": {$ref: "#/components/responses/Unavailable"}
         5XX: {$ref: "#/components/responses/ProxyError"}
+  /manual:
+    get:
+      operationId: showManual
+      tags: [console]
+      summary: Open the manual
+      description: Returns the manual's table of contents, with a search.
+      security: []
+      responses:
+        "200": {description: The page., content: {text/html: {schema: {type: string}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
+  /manual/{file}:
+    get:
+      operationId: getManualPart
+      tags: [console]
+      summary: Get a page of the manual
+      description: Returns a page as HTML, as plain text if its name ends in `.md`, or a file that pages use. The path may contain slashes.
+      security: []
+      parameters:
+        - {name: file, in: path, description: The page's path., required: true, schema: {type: string}, example: sending.md}
+      responses:
+        "200":
+          description: The page or file.
+          content:
+            text/html: {schema: {type: string}}
+            text/plain: {schema: {type: string}}
+            image/png: {schema: {type: string, format: binary}}
+            application/json: {schema: {description: The search's index. Its format may change.}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
+  /llms.txt:
+    get:
+      operationId: listManualPages
+      tags: [console]
+      summary: List the manual's pages
+      description: Returns a Markdown list with a link to each page's plain text, for AI assistants.
+      security: []
+      responses:
+        "200": {description: The list., content: {text/plain: {schema: {type: string}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /mcp:
     post:
       operationId: sendMCPMessage

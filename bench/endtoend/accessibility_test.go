@@ -241,6 +241,8 @@ func TestConsoleIsAccessible(t *testing.T) {
 		b.waitText("code", "-")
 	})
 	run("linking page with a notice", "/link", func(b browser) { b.waitText("notice", "incomplete") })
+	run("manual", "/manual/sending", func(b browser) { b.run(chromedp.WaitVisible("article table")) })
+	run("searching the manual", "/manual", func(b browser) { b.searchManual("backup") })
 	run("API reference", "/", func(b browser) {
 		b.signIn(ops.APIKey)
 		b.run(chromedp.Click("#to-docs"), chromedp.Click("#operations-messages-send .opblock-summary-control"),

@@ -3,10 +3,6 @@ package endtoend_test
 import (
 	"context"
 	"fmt"
-	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"strings"
 	"testing"
 
@@ -142,20 +138,17 @@ func TestConsoleInSpanish(t *testing.T) {
 // It doesn't run in parallel: Swagger UI needs seconds of CPU on one thread, which would wait behind those of all other clusters.
 func TestDocsPageExecutesRequest(t *testing.T) {
 	f := joinShared(t, cluster.SQLite, 1)
-	target, err := url.Parse(f.Nodes()[0].URL())
-	f.must(err)
-	proxy := httptest.NewServer(http.StripPrefix("/wa", httputil.NewSingleHostReverseProxy(target)))
-	t.Cleanup(proxy.Close)
+	root := f.behindPrefix(f.Nodes()[0])
 
 	b := f.browse(f.Nodes()[0], "/livez")
-	b.run(chromedp.Navigate(proxy.URL+"/wa/docs"), chromedp.WaitReady(".info details:not([open]) table"))
+	b.run(chromedp.Navigate(root+"/docs"), chromedp.WaitReady(".info details:not([open]) table"))
 	b.waitScript(`[...document.querySelectorAll(".info li a")].every(link => document.querySelector(link.hash))`)
 	b.run(chromedp.Click(`//a[.="Send a message"]`), chromedp.WaitVisible("#operations-messages-send .execute"))
 
 	const list = "operations-accounts-listSessions"
 	b.run(chromedp.Click("#"+list+" .opblock-summary-control"), chromedp.Click("#"+list+" .execute"))
 	b.waitText(list, cluster.NumberOf(f.accounts[0]))
-	b.waitText(list, proxy.URL+"/wa/sessions?")
+	b.waitText(list, root+"/sessions?")
 
 	b.run(chromedp.Focus(".operation-filter-input"))
 	b.waitScript(`document.execCommand("insertText", false, "Send image")`) // typing would redraw the page for each letter

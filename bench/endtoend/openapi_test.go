@@ -116,7 +116,7 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 		f.mustDo(n, method, path, c, body, status, out)
 	}
 	for _, path := range []string{
-		"/console/base.css", "/docs", "/docs/docs.js", "/key", "/clients/session_manager.py",
+		"/console/base.css", "/docs", "/docs/docs.js", "/manual", "/manual/sending.md", "/llms.txt", "/key", "/clients/session_manager.py",
 		"/health", "/livez", "/readyz", "/", "/console.js", "/console.css", "/openapi.yaml", "/metrics", "/cluster", "/owners/N",
 		"/sessions", "/session", "/session/settings", "/session/plan", "/status", "/passkey", "/webhooks", "/keys", "/audit",
 		"/api/session-manager/sessions/sender_N", "/api/whatsapp/N/status",

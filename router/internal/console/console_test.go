@@ -155,7 +155,7 @@ func TestCausesNameExistingCodes(t *testing.T) {
 func TestPageIsSmall(t *testing.T) {
 	sizes := make(map[string]int) // by directory, in English
 	for _, name := range glob(t, "*/*.js") {
-		onDemand := path.Dir(name) == "thirdparty" && !strings.Contains(string(Page), name) // only loaded to read a spreadsheet
+		onDemand := path.Dir(name) == "thirdparty" && !strings.Contains(string(Page), name) // only loaded for a spreadsheet or a search
 		if path.Base(name) != "es.js" && !onDemand {
 			sizes[path.Dir(name)] += len(source(t, name))
 		}

@@ -5,7 +5,6 @@ import {formatPhone} from "../lib/format.js";
 import {healthOf} from "../lib/health.js";
 import {t} from "../lib/i18n.js";
 import {Title} from "../lib/layout.js";
-import {linkCitations} from "../lib/manual.js";
 import {html} from "../lib/preact.js";
 import {href} from "../lib/route.js";
 import {Avatar, Badge, Button, Menu, Notice, confirm, toast} from "../lib/ui.js";
@@ -92,7 +91,7 @@ function Commands({me, cliente, status, refresh, onDelete}) {
  */
 export function Problems({cliente, status: {data: account, error}, problems, tabs, current}) {
   if (error && !hasStatus(error, 0)) {
-    return html`<${Notice} tone="warn" role="alert" title=${t("Couldn't load the account's status.")}>${linkCitations(error.message)}<//>`;
+    return html`<${Notice} tone="warn" role="alert" title=${t("Couldn't load the account's status.")}>${error.message}<//>`;
   }
   if (!account) return null;
   const {kind, tone, advice, reason} = stateOf(account);
@@ -102,7 +101,7 @@ export function Problems({cliente, status: {data: account, error}, problems, tab
   const link = kind === "link" && !isLinking && tabs.includes("connection") &&
     html`<${Button} small href=${href("accounts", cliente, "connection")}>${t("Link a phone")}<//>`;
   return html`<${Notice} id="problems" tone=${explains ? tone : "warn"} action=${link}>
-    ${explains && html`<p>${linkCitations(advice)} ${reason && html`<span class="muted">${linkCitations(reason)}</span>`}</p>`}
+    ${explains && html`<p>${advice} ${reason && html`<span class="muted">${reason}</span>`}</p>`}
     <p class="account-problems">
       ${problems.map(p => tabs.includes(p.tab) && p.tab !== current
         ? html`<a href=${href("accounts", cliente, p.tab)}>${p.text}</a>` : html`<span>${p.text}</span>`)}

@@ -41,7 +41,7 @@ function curl({base, cliente, to, idempotencyKey, needsKey}) {
 function typescript({base, cliente, to, idempotencyKey, needsKey}) {
   const code = `import { Client } from ${quote("./session-manager.mjs")};
 
-const client = new Client(${quote(base)}, { account: ${cliente}${needsKey ? ", key: process.env.API_KEY" : ""} });
+const client = new Client(${quote(base)}, { account: "${cliente}"${needsKey ? ", key: process.env.API_KEY" : ""} });
 const sent = await client.send(
   { to: ${quote(to)}, message: "Hello from TypeScript" },
   { idempotencyKey: "${idempotencyKey}" },

@@ -40,7 +40,7 @@ const codes = {
   WRONG_PHONE: t("A phone with another number was refused. Link the allowed number, or allow any number."),
   STREAM_REPLACED: t("Another program is using this account's credentials. Stop that program."),
   LOGOUT_NOT_CONFIRMED: t("If this device still appears under Linked devices on the phone, remove it there."),
-  STORE_OLD_COPY: t("The database is an old copy. An operator must accept it: see deploy/docs/backups.md#restore."),
+  STORE_OLD_COPY: t("The database is an old copy. An operator must accept it, as described in the backup guide."),
 };
 
 export const holdAdvice = t("No account connects and no webhook is called until an operator runs session-manager resume.");

@@ -69,8 +69,8 @@ export default {
   "On hold": "En espera",
   "No account connects and no webhook is called until an operator runs session-manager resume.":
     "Ninguna cuenta se conecta y no se llama a ningún webhook hasta que un operador ejecute session-manager resume.",
-  "The database is an old copy. An operator must accept it: see deploy/docs/backups.md#restore.":
-    "La base de datos es una copia antigua. Un operador debe aceptarla: consulta deploy/docs/backups.md#restore.",
+  "The database is an old copy. An operator must accept it, as described in the backup guide.":
+    "La base de datos es una copia antigua. Un operador debe aceptarla, como se indica en la guía de copias de seguridad.",
   "The file couldn't be downloaded from its URL.": "No se pudo descargar el archivo de su URL.",
   "The file couldn't be uploaded to WhatsApp.": "No se pudo subir el archivo a WhatsApp.",
   "The file is damaged, or WhatsApp doesn't support its format.": "El archivo está dañado, o WhatsApp no admite su formato.",

@@ -5,7 +5,6 @@ import {formatCount} from "./format.js";
 import {t} from "./i18n.js";
 import {Icon} from "./icons.js";
 import {Notice} from "./layout.js";
-import {linkCitations} from "./manual.js";
 import {cloneElement, html, useId, useState} from "./preact.js";
 
 /**
@@ -31,7 +30,7 @@ export function Form({submit, onSubmit, onCancel, danger, dismiss = t("Cancel"),
   }
   return html`<form class="form ${extra}" onSubmit=${run} ...${rest}>
     ${children}
-    ${error && html`<${Notice} tone="bad" role="alert">${linkCitations(error)}<//>`}
+    ${error && html`<${Notice} tone="bad" role="alert">${error}<//>`}
     <div class="form-actions">
       ${onCancel && html`<${Button} onClick=${onCancel}>${dismiss}<//>`}
       <${Button} type="submit" kind=${danger ? "danger" : "primary"} busy=${busy}>${submit}<//>

@@ -1,5 +1,4 @@
-// Links to the manual. A page is named by its source file, as in the node's errors, and console_test.go checks that it exists.
-import {html} from "./preact.js";
+// Links to the manual. A page is named by its source file, and console_test.go checks that it exists.
 
 /** The page that explains each section of the console and each tab of an account. @type {Map<string | undefined, string>} */
 const helpPages = new Map([
@@ -20,14 +19,8 @@ const helpPages = new Map([
   ["connection", "router/docs/linking.md"],
 ]);
 
-const citation = /((?:router|deploy)\/docs\/[\w/-]+\.md(?:#[\w-]+)?)/;
-
 /** manualURL returns a page's URL. It is relative, so that it works under a path prefix. @param {string} file */
 export const manualURL = file => file.replace("router/docs", "manual").replace("deploy/docs", "manual/operator").replace(".md", "");
 
 /** helpURL returns the URL of the page that explains a section or a tab. @param {string} [view] */
 export const helpURL = view => manualURL(helpPages.get(view) ?? "router/docs/console.md");
-
-/** linkCitations turns the manual's files that a text cites into links. @param {string} text */
-export const linkCitations = text =>
-  text.split(citation).map((part, i) => i % 2 ? html`<a href=${manualURL(part)} target="_blank">${manualURL(part)}</a>` : part);

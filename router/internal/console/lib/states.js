@@ -4,7 +4,6 @@ import {Button} from "./buttons.js";
 import {t} from "./i18n.js";
 import {Icon} from "./icons.js";
 import {Notice} from "./layout.js";
-import {linkCitations} from "./manual.js";
 import {html} from "./preact.js";
 
 /** Loading is a placeholder for content that is on its way. @param {{rows?: number}} props */
@@ -28,7 +27,7 @@ export function Empty({icon = "inbox", title, action, children, ...rest}) {
 /** ErrorState replaces content that couldn't be loaded. @param {{error: Error, retry?: () => unknown}} props */
 export function ErrorState({error, retry}) {
   return html`<${Empty} icon="alert" title=${t("Couldn't load this view")} role="alert"
-    action=${retry && html`<${Button} icon="refresh" onClick=${retry}>${t("Try again")}<//>`}>${linkCitations(error.message)}<//>`;
+    action=${retry && html`<${Button} icon="refresh" onClick=${retry}>${t("Try again")}<//>`}>${error.message}<//>`;
 }
 
 /**
@@ -40,6 +39,6 @@ export function ErrorState({error, retry}) {
 export function Async({of: {data, error, reload}, children}) {
   if (data === undefined) return error ? html`<${ErrorState} error=${error} retry=${reload} />` : html`<${Loading} />`;
   const warning = error && !hasStatus(error, 0) &&
-    html`<${Notice} tone="warn" role="alert" title=${t("This view may be out of date.")}>${linkCitations(error.message)}<//>`;
+    html`<${Notice} tone="warn" role="alert" title=${t("This view may be out of date.")}>${error.message}<//>`;
   return html`${warning}${children(data)}`;
 }

@@ -3,7 +3,6 @@ import {messageOf} from "./api.js";
 import {useWindowEvent} from "./hooks.js";
 import {t} from "./i18n.js";
 import {Icon} from "./icons.js";
-import {linkCitations} from "./manual.js";
 import {html, useEffect, useState} from "./preact.js";
 
 /** toast replaces the current toast. An error stays until it is dismissed or the next action starts. @param {string} text */
@@ -33,7 +32,7 @@ export function Toasts() {
   }, [shown]);
   const body = shown && html`<div class="toast">
     <${Icon} name=${shown.error ? "alert" : "check-circle"} class=${shown.error ? "text-bad" : "text-good"} />
-    <span class="grow">${linkCitations(shown.text)}</span>
+    <span class="grow">${shown.text}</span>
     <button type="button" class="button ghost small square" aria-label=${t("Dismiss")} onClick=${() => setShown(null)}>
       <${Icon} name="close" />
     </button>
