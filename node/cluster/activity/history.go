@@ -7,6 +7,7 @@
 package activity
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -41,10 +42,11 @@ type history struct {
 	self   string // this node's incarnation
 	timing ownership.Timing
 
-	states    map[string]string // of the members, by name
-	entries   []*Entry          // newest first
-	failovers []*failover       // those that are still followed
-	changes   int               // rises whenever the entries may have changed
+	members   map[string]etcd.Member // by name
+	earlier   map[string]etcd.Member // the members that joined before this node last did
+	entries   []*Entry               // newest first
+	failovers []*failover            // those that are still followed
+	changes   int                    // rises whenever the entries may have changed
 
 	exits     map[string]time.Time // when processes were seen to exit, by incarnation
 	confirmed time.Time            // when the view was last known to be current
@@ -52,9 +54,9 @@ type history struct {
 }
 
 func newHistory(self string, timing ownership.Timing, members []etcd.Member, now time.Time) *history {
-	h := &history{self: self, timing: timing, states: make(map[string]string), confirmed: now}
+	h := &history{self: self, timing: timing, members: make(map[string]etcd.Member), confirmed: now}
 	for _, m := range members {
-		h.states[m.Name] = stateOf(m)
+		h.members[m.Name] = m
 	}
 	return h
 }
@@ -89,21 +91,24 @@ func (h *history) observe(events []etcd.Event, now time.Time) {
 }
 
 func (h *history) memberSet(m etcd.Member, now time.Time) {
-	before, isKnown := h.states[m.Name]
-	state := stateOf(m)
-	h.states[m.Name] = state
+	before, isKnown := h.members[m.Name]
+	if !isKnown && m.Incarnation == h.self {
+		h.earlier = maps.Clone(h.members)
+	}
+	h.members[m.Name] = m
 
-	switch {
+	switch state := stateOf(m); {
 	case !h.hasJoined() && m.Incarnation != h.self:
 	case !isKnown:
 		h.add(Joined, m, now)
-	case state != before && state != liveness.StateDraining: // a shutdown is listed when it ends
+	case state != stateOf(before) && state != liveness.StateDraining: // a shutdown is listed when it ends
 		h.add(Kind(state), m, now)
 	}
 }
 
 func (h *history) memberGone(m etcd.Member, accounts []ownership.Cliente, now time.Time) {
-	delete(h.states, m.Name)
+	delete(h.members, m.Name)
+	delete(h.earlier, m.Name)
 
 	switch {
 	case !h.hasJoined():
@@ -115,6 +120,16 @@ func (h *history) memberGone(m etcd.Member, accounts []ownership.Cliente, now ti
 }
 
 func (h *history) hasJoined() bool { return len(h.entries) > 0 }
+
+// isOldest reports whether no member that keeps a history joined before this node. 1.0 keeps none, and has no Release.
+func (h *history) isOldest() bool {
+	for _, m := range h.earlier {
+		if m.Release != "" {
+			return false
+		}
+	}
+	return h.hasJoined()
+}
 
 func (h *history) add(kind Kind, m etcd.Member, now time.Time) *Entry {
 	entry := &Entry{At: now.UTC().Truncate(time.Millisecond), Kind: kind, Node: m.Name, Lease: m.Lease}

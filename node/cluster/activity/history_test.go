@@ -164,9 +164,24 @@ func TestOnlyTheNewestEntriesAreKept(t *testing.T) {
 	}
 }
 
-func TestOldestNodeOfThisReleaseShares(t *testing.T) {
-	members := []etcd.Member{{Incarnation: "A"}, {Incarnation: "B", Release: "1.1"}, {Incarnation: "C", Release: "1.1"}}
-	if !isOldest("B", members) || isOldest("C", members) {
-		t.Error("B should share, and C shouldn't")
+// The process that starts first may join second, and then hasn't seen the first join.
+func TestFirstNodeOfThisReleaseToJoinShares(t *testing.T) {
+	self := etcd.Member{Name: "self", Incarnation: "A", Release: "1.1"}
+	other := etcd.Member{Name: "other", Incarnation: "B", Release: "1.1"}
+	h := newHistory("A", ownership.Timing{}, []etcd.Member{{Name: "of 1.0"}}, time.Time{})
+
+	for i, step := range []struct {
+		event etcd.Event
+		want  bool
+	}{
+		{etcd.Event{Kind: etcd.MemberSet, Member: other}, false},
+		{etcd.Event{Kind: etcd.MemberSet, Member: self}, false},
+		{etcd.Event{Kind: etcd.MemberGone, Member: other}, true},
+		{etcd.Event{Kind: etcd.MemberSet, Member: other}, true},
+	} {
+		h.observe([]etcd.Event{step.event}, time.Time{})
+		if got := h.isOldest(); got != step.want {
+			t.Errorf("after event %d, isOldest() = %v", i, got)
+		}
 	}
 }

@@ -3,7 +3,6 @@ package activity
 import (
 	"context"
 	"encoding/json"
-	"slices"
 	"sync"
 	"time"
 
@@ -126,8 +125,12 @@ func (r *Recorder) ownerOf(c ownership.Cliente) string {
 // share writes a changed list to etcd, if this node is the oldest.
 func (r *Recorder) share(ctx context.Context) {
 	var changes int
-	r.locked(func() { changes = r.history.changes })
-	if changes == r.shared || !r.cfg.MayShare() || !r.cfg.View.Synced() || !isOldest(r.cfg.Incarnation, r.cfg.View.Members()) {
+	var isOldest bool
+	r.locked(func() {
+		changes = r.history.changes
+		isOldest = r.history.isOldest()
+	})
+	if changes == r.shared || !r.cfg.MayShare() || !r.cfg.View.Synced() || !isOldest {
 		return
 	}
 
@@ -135,9 +138,4 @@ func (r *Recorder) share(ctx context.Context) {
 	if err == nil && r.cfg.Etcd.PutActivity(ctx, string(list)) == nil {
 		r.shared = changes
 	}
-}
-
-// isOldest reports whether no member that keeps a history started earlier. Incarnations sort by time, and 1.0 has no Release.
-func isOldest(incarnation string, members []etcd.Member) bool {
-	return !slices.ContainsFunc(members, func(m etcd.Member) bool { return m.Release != "" && m.Incarnation < incarnation })
 }
