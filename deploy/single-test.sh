@@ -84,3 +84,4 @@ use "$PROJECT"
 emulator=http://$(docker port "$PROJECT" 4000)
 api /emulator/link -X POST -o /dev/null || fail "linking an emulated phone failed"
 check "from the emulated container"
+curl -fsS "$url/manual/operator/backups" -o /dev/null || fail "the image has no manual"

@@ -48,7 +48,7 @@ func (d *demo) failover(ctx context.Context, f *figures) error {
 	victim.Kill()
 	f.add("account %s: its owner %s (pid %d) was killed with SIGKILL while running %s", a.cliente, victim.Name(), pid,
 		count(len(owned), "account"))
-	incoming, err := d.cluster.Emulator.SendMessage(ctx, friend, a.number, "¿estás?")
+	incoming, err := d.cluster.Emulator.SendMessage(ctx, friend, a.number, "Are you there?")
 	if err != nil {
 		return err
 	}

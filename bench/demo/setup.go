@@ -81,7 +81,7 @@ func (d *demo) link(ctx context.Context, a account, byCode bool) (cluster.Status
 	if !byCode {
 		return d.cluster.Pair(ctx, a.cliente, a.number)
 	}
-	if _, err := d.cluster.Emulator.AddPhone(ctx, a.number, "Cliente "+a.cliente.String()); err != nil {
+	if _, err := d.cluster.Emulator.AddPhone(ctx, a.number, "Account "+a.cliente.String()); err != nil {
 		return cluster.Status{}, err
 	}
 	return d.cluster.PairByCode(ctx, a.cliente, a.number)

@@ -22,7 +22,7 @@ func (d *demo) send(ctx context.Context, f *figures) error {
 			return err
 		}
 		other := d.notOwner(owner.Owner)
-		text := fmt.Sprintf("hola de %s", a.cliente)
+		text := fmt.Sprintf("Hello from %s", a.cliente)
 		start := time.Now()
 		sent, err := other.Client().Send(ctx, a.cliente, cluster.Message{To: friend, Text: text})
 		if err != nil {
@@ -73,7 +73,7 @@ func (d *demo) receive(ctx context.Context, f *figures) error {
 	var took, webhookDelays []time.Duration
 	for _, a := range d.paired {
 		start := time.Now()
-		id, err := d.cluster.Emulator.SendMessage(ctx, friend, a.number, fmt.Sprintf("hola, %s", a.cliente))
+		id, err := d.cluster.Emulator.SendMessage(ctx, friend, a.number, fmt.Sprintf("Hello, %s", a.cliente))
 		if err != nil {
 			return err
 		}
@@ -174,7 +174,7 @@ func (d *demo) pairAt(ctx context.Context, f *figures, c ownership.Cliente, n *c
 	}
 	d.paired = append(d.paired, a)
 	f.add("account %s paired on the new node in %s", c, ms(time.Since(start)))
-	text := fmt.Sprintf("hola de %s", c)
+	text := fmt.Sprintf("Hello from %s", c)
 	sent, err := d.notOwner(n.Name()).Client().Send(ctx, c, cluster.Message{To: friend, Text: text})
 	if err != nil {
 		return err

@@ -50,7 +50,7 @@ func TestClientGuideExamplesSendOnceOrFail(t *testing.T) {
 			command := build(t, f.writeClientExample(language, url))
 			for _, wantSuccess := range []bool{false, true, true} {
 				example := exec.CommandContext(testCtx(t), command[0], command[1:]...)
-				example.Env = append(os.Environ(), "API_KEY=")
+				example.Env = append(os.Environ(), "SESSION_MANAGER_API_KEY=")
 				if out, err := example.CombinedOutput(); (err == nil) != wantSuccess {
 					t.Fatalf("after %d requests: %v: %s", requests.Load(), err, out)
 				}

@@ -36,7 +36,7 @@ func (b browser) runSnippet(key string) (string, error) {
 	}
 
 	shell := exec.CommandContext(waitCtx(b.t), "sh", "-c", code)
-	shell.Env = append(shell.Environ(), "API_KEY="+key)
+	shell.Env = append(shell.Environ(), "SESSION_MANAGER_API_KEY="+key)
 	out, err := shell.CombinedOutput()
 	return string(out), err
 }

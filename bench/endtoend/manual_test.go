@@ -68,6 +68,9 @@ func TestManualInTheBrowser(t *testing.T) {
 			t.Errorf("a word that the manual lacks finds %v", found)
 		}
 
+		b.run(chromedp.Reload()) // like the Back button, it restores the query from the browser's history
+		b.waitText("search-status", "“xylophone”")
+
 		// A result in the open page brings that page back.
 		b.run(chromedp.Navigate(root + "/manual/bans"))
 		b.searchManual("ban")

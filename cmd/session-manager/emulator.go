@@ -207,6 +207,7 @@ func (e *emulator) attach(o *app.Options, out io.Writer) {
 	ready := o.Ready
 	exit := o.Exit
 	needsKey := o.APIKeys != nil
+	blocksLocalWebhooks := needsKey && !o.Webhooks.AllowPrivate
 	scheme := "http://"
 	if o.TLS != nil {
 		scheme = "https://"
@@ -215,6 +216,9 @@ func (e *emulator) attach(o *app.Options, out io.Writer) {
 		a.Emulator = e.address
 		ready(a)
 		fmt.Fprint(out, emulatorInstructions(invocation(), scheme+dialAddress(a.Public), "http://"+e.address, needsKey))
+		if blocksLocalWebhooks {
+			fmt.Fprint(out, "To receive webhooks on this machine, start the node with --webhook-allow-private.\n\n")
+		}
 	}
 	o.Exit = func(code int) { e.Close(); exit(code) }
 }

@@ -18,9 +18,9 @@ import (
 
 	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
-	"session-manager/node/lib/testwait"
 	"session-manager/node/lib/autokey"
 	"session-manager/node/lib/notify"
+	"session-manager/node/lib/testwait"
 )
 
 // fakeAccount implements every part of Store without fences. Devices are in whatsmeow's own SQL store, and everything

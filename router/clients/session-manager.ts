@@ -52,6 +52,8 @@ export class GatewayError extends Error {
   /** In seconds. */
   retryAfter = 0
   idempotencyKey: string | undefined
+  /** Without the query. */
+  url = ''
 
   constructor(status: number, code: string, message: string) {
     super(message)
@@ -107,6 +109,7 @@ export class Client {
         outcomeUnknown ||= error.outcomeUnknown && method !== 'GET'
         error.outcomeUnknown = outcomeUnknown
         error.idempotencyKey = key
+        error.url = this.#url + path.replace(/\?.*/, '')
 
         deadline ||= performance.now() + retrySeconds * 1000
         const pause = error.retryAfter * 1000 + (backoff * (1 + Math.random())) / 2
@@ -139,6 +142,10 @@ export function verifyWebhook<Event = WebhookEvent>(
   secret: string | string[],
   toleranceSeconds = 300,
 ): Event {
+  if (!(typeof body === 'string' || ArrayBuffer.isView(body)) || secret === undefined) {
+    throw new TypeError("verifyWebhook needs the body before it is parsed, and the webhook's secret")
+  }
+
   const header = (name: string) =>
     String((headers instanceof Headers ? headers.get(name) : Object.entries(headers).find(([n]) => n.toLowerCase() === name)?.[1]) ?? '')
   const timestamp = header('webhook-timestamp')

@@ -51,10 +51,12 @@ class GatewayError(Exception):
         self.temporary = temporary  # the cause may pass
         self.retry_after = 0.0  # seconds
         self.idempotency_key: str | None = None
+        self.url = ""  # without the query
 
     def __str__(self) -> str:
         doubt = f" (outcome unknown, idempotency key {self.idempotency_key})" if self.outcome_unknown else ""
-        return f"{self.code}: {self.message}{doubt}"
+        place = f" at {self.url}" if self.url else ""
+        return f"{self.code}{place}: {self.message}{doubt}"
 
 
 class Client:
@@ -114,6 +116,7 @@ class Client:
                 outcome_unknown |= error.outcome_unknown and method != "GET"
                 error.outcome_unknown = outcome_unknown
                 error.idempotency_key = key
+                error.url = self._url.geturl() + path.split("?")[0]
 
                 deadline = deadline or time.monotonic() + self._retry_seconds
                 pause = error.retry_after + backoff * random.uniform(0.5, 1)
@@ -148,6 +151,9 @@ class Client:
 
 def verify_webhook(body: bytes, headers: Mapping[str, str] | Message, secret: str | list[str], tolerance_seconds: float = 300) -> Object:
     """Return the event in a webhook's raw body. Raise GatewayError unless one of the secrets has signed it recently."""
+    if not isinstance(body, bytes | bytearray) or not isinstance(secret, str | list):
+        raise TypeError("verify_webhook needs the body as bytes, before it is parsed, and the webhook's secret")
+
     fields = {name.lower(): str(value) for name, value in headers.items()}
     timestamp = fields.get("webhook-timestamp", "")
     if not re.fullmatch(r"[0-9]{1,12}", timestamp) or abs(time.time() - int(timestamp)) > tolerance_seconds:

@@ -11,10 +11,13 @@ import (
 // sample by accident, because TestDocumentLinksResolve requires every such path to exist.
 var relativeLink = regexp.MustCompile(`\[([^\[\]]*)]\(([^)#: ]+)(#[^) ]*)?\)`)
 
+// directive matches a comment for the tests or for a generator.
+var directive = regexp.MustCompile(`(?s)<!-- .*?-->`)
+
 // relink returns a page's Markdown with links that work on a node, where a file is at root + urlOf(file). A link to a file that the node
-// doesn't have becomes that file's path.
+// doesn't have becomes that file's path. Directives are left out.
 func relink(page file, root string, urlOf func(file) string) []byte {
-	return relativeLink.ReplaceAllFunc(page.read(), func(link []byte) []byte {
+	return relativeLink.ReplaceAllFunc(directive.ReplaceAll(page.read(), nil), func(link []byte) []byte {
 		groups := relativeLink.FindStringSubmatch(string(link))
 		text := groups[1]
 		target := path.Join(page.book.dir, path.Dir(page.path), groups[2])

@@ -56,6 +56,9 @@ func TestLinksLeadToEveryPageAndToExistingHeadings(t *testing.T) {
 			if !strings.HasSuffix(bodies[strings.TrimPrefix(page.browserURL(), "manual")], "</html>\n") {
 				t.Errorf("%s is incomplete, or no link leads to it", page.name())
 			}
+			if strings.Contains(part(t, "/"+page.name()), "<!--") {
+				t.Errorf("the plain text of %s has a comment", page.name())
+			}
 			if !strings.Contains(string(List()), "]("+page.plainURL()+")") {
 				t.Errorf("llms.txt lacks %s", page.name())
 			}

@@ -1,6 +1,7 @@
 // Spanish translations, keyed by the English text.
 export default {
-  "A phone number with its country code, or a group's ID.": "Un número de teléfono con el código de país, o el ID de un grupo.",
+  "A phone number with its country code, or a group's ID. By default, the account writes to itself.":
+    "Un número de teléfono con el código de país, o el ID de un grupo. Por defecto, la cuenta se escribe a sí misma.",
   "Actions": "Acciones",
   "Connecting…": "Conectando…",
   "Copy the ID of {name}": "Copiar el ID de {name}",
@@ -22,7 +23,7 @@ export default {
   "Save as {file}": "Guarda como {file}",
   "Send a message": "Enviar un mensaje",
   "Send or receive a message to see its events": "Envía o recibe un mensaje para ver sus eventos",
-  "The latest {n}, newest first.": "Los últimos {n}, desde el más reciente.",
+  "The latest {n} since you opened this tab.": "Los últimos {n} desde que abriste esta pestaña.",
   "This code retries temporary failures, and sends only once even if you run it again. Give each message its own idempotency key.":
     "Este código reintenta ante fallos temporales y envía una sola vez aunque lo repitas. Usa una clave de idempotencia por mensaje.",
   "To see events and groups, sign in with a key that has the read scope.":

@@ -22,7 +22,8 @@ export function Events({cliente, isRunning}) {
   const add = (/** @type {AccountEvent} */ e) => setEvents(older => [e, ...older].slice(0, maxEvents));
   const emptyText = isRunning ? t("Send or receive a message to see its events") : t("Events appear while the account is connected");
 
-  return html`<${Card} id="api-events" flush title=${t("Live events")} description=${t("The latest {n}, newest first.", {n: maxEvents})}
+  return html`<${Card} id="api-events" flush title=${t("Live events")}
+    description=${t("The latest {n} since you opened this tab.", {n: maxEvents})}
     actions=${isRunning && html`<${Stream} cliente=${cliente} onEvent=${add} />`}>
     ${events.length ? html`<ol class="plain api-events">${events.map(e => html`<${Row} key=${e.id} event=${e} />`)}</ol>` : html`
       <${Empty} icon="webhook" title=${emptyText} />`}

@@ -19,7 +19,9 @@ export function Request({me, cliente, phone, recipient, onRecipient}) {
   const key = useGet(me.isChatLimited ? "key" : null);
   const defaultRecipient = (me.isChatLimited ? key.data?.chats?.[0] : phone) ?? "RECIPIENT";
   const to = recipient.trim() || defaultRecipient;
-  const hint = me.isChatLimited ? t("One of the chats that your key allows.") : t("A phone number with its country code, or a group's ID.");
+  const hint = me.isChatLimited
+    ? t("One of the chats that your key allows.")
+    : t("A phone number with its country code, or a group's ID. By default, the account writes to itself.");
 
   const idempotencyKey = useMemo(newIdempotencyKey, [to, language]); // the node rejects a used key with another body
   const {code, file, run} = snippets[language]({base, cliente, to, idempotencyKey, needsKey});
@@ -32,7 +34,7 @@ export function Request({me, cliente, phone, recipient, onRecipient}) {
     <div><${Segmented} label=${t("Programming language")} options=${languages} value=${language} onChange=${setLanguage} /></div>
     ${needsKey && html`<${Notice} tone=${me.may("send") ? "neutral" : "warn"}>
       ${!me.may("send") && t("Your key can't send messages.")} ${t("First, set a key that has the send scope:")}
-      ${" "}<code class="nowrap">export API_KEY=…</code>
+      ${" "}<code class="break">export SESSION_MANAGER_API_KEY=…</code>
     <//>`}
     <${Code} id="api-code" label=${file ? t("Save as {file}", {file}) : t("Run in a terminal")} text=${code} />
     ${run && html`<${Code} id="api-run" label=${t("Run in a terminal")} text=${run} />`}

@@ -28,7 +28,7 @@ function curl({base, cliente, to, idempotencyKey, needsKey}) {
   const lines = [
     `curl ${quoteShell(`${base}/send`)}`,
     "-sS --fail-with-body --retry 5 --retry-connrefused --max-time 30",
-    needsKey && '-H "X-API-Key: $API_KEY"',
+    needsKey && '-H "X-API-Key: $SESSION_MANAGER_API_KEY"',
     `-H 'X-Cliente-Id: ${cliente}'`,
     `-H 'Idempotency-Key: ${idempotencyKey}'`,
     "-H 'Content-Type: application/json'",
@@ -41,7 +41,7 @@ function curl({base, cliente, to, idempotencyKey, needsKey}) {
 function typescript({base, cliente, to, idempotencyKey, needsKey}) {
   const code = `import { Client } from ${quote("./session-manager.mjs")};
 
-const client = new Client(${quote(base)}, { account: "${cliente}"${needsKey ? ", key: process.env.API_KEY" : ""} });
+const client = new Client(${quote(base)}, { account: "${cliente}"${needsKey ? ", key: process.env.SESSION_MANAGER_API_KEY" : ""} });
 const sent = await client.send(
   { to: ${quote(to)}, message: "Hello from TypeScript" },
   { idempotencyKey: "${idempotencyKey}" },
@@ -54,7 +54,7 @@ console.log(sent);`;
 function python({base, cliente, to, idempotencyKey, needsKey}) {
   const code = `${needsKey ? "import os\n\n" : ""}from session_manager import Client
 
-client = Client(${quote(base)}, account=${cliente}${needsKey ? ', key=os.environ["API_KEY"]' : ""})
+client = Client(${quote(base)}, account=${cliente}${needsKey ? ', key=os.environ["SESSION_MANAGER_API_KEY"]' : ""})
 sent = client.send(
     {"to": ${quote(to)}, "message": "Hello from Python"},
     idempotency_key="${idempotencyKey}",
@@ -68,7 +68,7 @@ function php({base, cliente, to, idempotencyKey, needsKey}) {
   const code = `<?php
 $request = curl_init(${quotePHP(`${base}/send`)});
 curl_setopt_array($request, [
-    CURLOPT_HTTPHEADER => [${needsKey ? "\n        'X-API-Key: ' . getenv('API_KEY')," : ""}
+    CURLOPT_HTTPHEADER => [${needsKey ? "\n        'X-API-Key: ' . getenv('SESSION_MANAGER_API_KEY')," : ""}
         'X-Cliente-Id: ${cliente}',
         'Idempotency-Key: ${idempotencyKey}',
         'Content-Type: application/json',

@@ -1,5 +1,6 @@
 // Advice for cluster problems. Texts without a placeholder quote deploy/docs/troubleshooting.md, which console_test.go checks.
 import {t} from "../lib/i18n.js";
+import {describe} from "./activity.js";
 
 const advice = {
   down: t("The process, its machine or the network has failed. Other nodes take over its accounts within seconds."),
@@ -38,7 +39,11 @@ const troubles = [
  */
 export function problemsOf(cluster, missing) {
   /** @param {string} node @param {string} [since] */
-  const down = (node, since) => ({title: t("{node} is down", {node}), advice: advice.down, since});
+  function down(node, since) {
+    const last = cluster?.activity?.find(e => e.node === node);
+    return {title: t("{node} is down", {node}), advice: last?.recovery ? `${describe(last)}. ${advice.down}` : advice.down, since};
+  }
+
   /** @type {ReturnType<typeof problemsOf>} */
   const all = missing.map(n => down(n.name, n.last_seen_at));
   if (!cluster) return all;

@@ -40,6 +40,8 @@ function clear() {
 }
 
 async function update() {
+  history.replaceState(query.value, ""); // for the Back button
+
   const searching = query.value.trim() !== "";
   element("page").hidden = searching;
   element("found").hidden = !searching;
@@ -68,4 +70,5 @@ element("search-form").addEventListener("submit", async event => {
   results.querySelector("a")?.focus();
 });
 
-update(); // the reader may have typed before this script ran
+query.value ||= history.state ?? ""; // the reader may have typed before this script ran
+update();

@@ -11,7 +11,7 @@ const stopWords = new Set("a an and are can do does for how i in is it my of on 
 
 /** Words that people use for the same thing, each with the one that is indexed. */
 const synonyms = new Map(Object.entries({
-  photo: "image", picture: "image", pdf: "document", banned: "ban", sending: "send", linking: "link",
+  photo: "image", picture: "image", pdf: "document", banned: "ban", sending: "send", linking: "link", lost: "lose",
 }));
 
 /** tokenize splits a text into words. An error code or a field name is one word. @param {string} text */
@@ -49,8 +49,8 @@ export function createSearch(pages) {
   const options = {boost: {title: 2, heading: 2}, prefix: (_, i, terms) => i === terms.length - 1}; // the last word may be incomplete
 
   return query => {
-    let matches = index.search(query, {...options, combineWith: "AND"});
-    if (!matches.length) matches = index.search(query, {...options, combineWith: "OR", fuzzy: 0.2});
+    // Sections with all the words come first. The others follow, because a question often has a word that its answer lacks.
+    const matches = [...index.search(query, {...options, combineWith: "AND"}), ...index.search(query, {...options, fuzzy: 0.2})];
 
     /** @type {Map<string, Result>} */
     const best = new Map();

@@ -7,7 +7,7 @@ export default {
   "API reference": "Referencia de la API",
   "Account": "Cuenta",
   "Accounts": "Cuentas",
-  "Ask your operator for a key.": "Pide una clave a tu operador.",
+  "Ask your operator for a key, or use the node's admin key.": "Pide una clave a tu operador, o usa la clave de administrador del nodo.",
   "Audit log": "Auditoría",
   "Can't reach this node.": "No se puede conectar con este nodo.",
   "Cluster": "Clúster",

@@ -16,7 +16,7 @@ export function SignIn({reason, onSubmit}) {
       <${Title} text=${t("Sign in")} />
       ${reason && html`<${Notice} tone="warn" role="alert">${reason}<//>`}
       <${Form} id="login" submit=${t("Sign in")} onSubmit=${submit}>
-        <${Field} label=${t("API key")} hint=${t("Ask your operator for a key.")}>
+        <${Field} label=${t("API key")} hint=${t("Ask your operator for a key, or use the node's admin key.")}>
           <input id="key" name="key" type="password" required pattern="\\s*[!-~]+\\s*" autocomplete="off" />
         <//>
         <${Checkbox} id="stay" name="stay" label=${t("Stay signed in")}
