@@ -33,6 +33,7 @@ const crawlManual = `(async () => {
 		const response = await fetch(url);
 		const text = await response.text();
 		statuses[url] = response.status;
+		if (url.endsWith(".js")) continue;
 
 		const pattern = /\.(md|txt)$/.test(url) ? /]\(([^)#: ]+)[)#]/g : /(?:href|src)="([^"#:]+)["#]/g;
 		for (const [, link] of text.matchAll(pattern)) urls.add(new URL(link, url).href);
