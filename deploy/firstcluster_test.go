@@ -54,7 +54,7 @@ func TestFirstCluster(t *testing.T) {
 
 	expectOutput(t, out,
 		`{"health":"true"`,
-		`(?m)^node3 +ready +true .* etcd$`,
+		`(?m)^node3 +ready +true .* etcd +\S+$`,
 		"Account 51 is READY",
 		`no pg_hba.conf entry for host "10.0.0.100"`,
 		"Patroni manages Postgres on node3",
