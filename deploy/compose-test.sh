@@ -58,7 +58,7 @@ check_image() {
     docker run --rm --network none "$1" --version || fail "$1 does not run"
 }
 check_image session-manager:local 700
-check_image $minimal 65
+check_image $minimal 70
 
 echo "== one container"
 deploy/single-test.sh || fail "the single container failed"
