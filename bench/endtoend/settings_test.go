@@ -101,7 +101,7 @@ func TestOwnerAppliesSettings(t *testing.T) {
 	c, other, waiter := f.accounts[0], f.accounts[1], f.accounts[2]
 	n := f.nonOwner(c)
 	for _, bad := range []any{
-		settings{"proxy": "ftp://x"}, settings{"send_pace_ms": -1}, settings{"history": "all"}, settings{"hurry": true}, []int{},
+		settings{"proxy": "ftp://x"}, settings{"send_pace_ms": -1}, settings{"history": "all"}, settings{"hurry": true}, []int{1},
 	} {
 		if response := f.mustDo(n, "PATCH", "/session/settings", c, bad, 400, nil); !strings.Contains(response, "INVALID_SETTING") {
 			t.Error(response)
