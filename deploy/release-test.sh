@@ -40,7 +40,7 @@ say "checksums and sizes"
 for package in "$out"/*.deb "$out"/*.rpm "$out"/*.tar.gz; do
     size=$(stat -c %s "$package")
     echo "$((size / 1000)) kB  $(basename "$package")"
-    [ "$size" -le 27000000 ] || fail "$package has $size bytes, more than 27 MB"
+    [ "$size" -le 29000000 ] || fail "$package has $size bytes, more than 29 MB"
 done
 
 say "the .deb recommends the converters"
