@@ -54,7 +54,9 @@ func newContract(t *testing.T, assumption, reliedOnBy string) *contract {
 	c.must(err)
 	c.friendLID = person.LID
 
-	s := storetest.Open(t, storetest.NewSQLite(t), "n1")
+	url := storetest.NewSQLite(t)
+	s, err := store.Open(storetest.Context(t), store.Config{URL: url, Process: storetest.Process(url, "n1"), Log: storetest.DiscardLogger})
+	c.must(err)
 	t.Cleanup(func() {
 		_ = s.Close()
 		testwait.CloseDB(t, s.DB.Pool.Reads)
