@@ -15,6 +15,7 @@ import (
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/store/device"
 )
 
@@ -72,12 +73,13 @@ func (r *reader) waitAddressBook(want int) {
 }
 
 func TestAddressBookOf50000IsRead(t *testing.T) {
-	if !testbin.All() {
-		t.Skip("set TEST_ALL=1 to run this test")
-	}
+	testbin.Slow(t)
 	r := newReader(t)
 	r.fillAddressBook(50_000, "María Fernanda González")
-	r.linkWithKeys().waitAddressBook(50_001)
+	r.linkWithKeys()
+
+	testwait.Within(t, 5*testwait.Timeout, "the address book", r.hasAddressBook) // the race detector makes it take minutes
+	r.waitAddressBook(50_001)
 }
 
 // After the interruption, the test fetches only the changes, as release 1.0 does when it finds some names.

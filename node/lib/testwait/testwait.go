@@ -25,10 +25,16 @@ const (
 // "timed out waiting for ...". Eventually works on the real clock and on the fake clock of a bubble.
 func Eventually(t testing.TB, description string, condition func() bool) {
 	t.Helper()
+	Within(t, Timeout, description, condition)
+}
+
+// Within is like Eventually, for work that can take longer than Timeout.
+func Within(t testing.TB, timeout time.Duration, description string, condition func() bool) {
+	t.Helper()
 	start := time.Now()
 	for !condition() {
 		waited := time.Since(start)
-		if waited > Timeout {
+		if waited > timeout {
 			t.Fatalf("timed out waiting for %s", description)
 		}
 		time.Sleep(min(max(waited/2, minPause), maxPause))
