@@ -9,10 +9,12 @@ import (
 	"go.mau.fi/whatsmeow/proto/waWeb"
 
 	"session-manager/bench/emulator/phone"
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/store/storetest"
 )
 
 func TestMessagesSayWhenTheyDisappear(t *testing.T) {
+	testbin.Full(t)
 	t.Parallel()
 	const day = 24 * time.Hour
 	fx := newFixture(t)

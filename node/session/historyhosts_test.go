@@ -7,9 +7,11 @@ import (
 	"testing"
 
 	"session-manager/bench/emulator/phone"
+	"session-manager/bench/testkit/testbin"
 )
 
 func TestAnnouncementsDoNotLengthenTheHistoryBackoff(t *testing.T) {
+	testbin.Full(t)
 	t.Parallel()
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
