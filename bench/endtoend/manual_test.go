@@ -86,7 +86,8 @@ func (b browser) searchManual(query string) []string {
 	b.run(chromedp.SendKeys("#query", query))
 	b.waitText("search-status", fmt.Sprintf("“%s”", query))
 
-	found, err := chromedp.Run(b.ctx, chromedp.Evaluate[[]string](`[...document.querySelectorAll("#search-results a")].slice(0, 3).map(a => a.href)`))
+	const firstLinks = `[...document.querySelectorAll("#search-results a")].slice(0, 3).map(a => a.href)`
+	found, err := chromedp.Run(b.ctx, chromedp.Evaluate[[]string](firstLinks))
 	b.must(err)
 	return found
 }

@@ -98,7 +98,8 @@ var (
 	StoreFailed = add("STORE_FAILED", 503,
 		"A database query failed, and the message was not sent; check the node's log, then retry",
 		"A database query failed; the node's log has the details")
-	StoreDamaged = add("STORE_DAMAGED", 500, "The database is damaged; an operator must restore a backup: see 'session-manager manual backups'",
+	StoreDamaged = add("STORE_DAMAGED", 500,
+		"The database is damaged; an operator must restore a backup: see 'session-manager manual backups'",
 		"The SQLite file is damaged, and an operator must restore a backup")
 	CommandFailed      = add("ORDER_FAILED", 500, "", "A command such as start, stop or logout failed")
 	LogoutNotConfirmed = add("LOGOUT_NOT_CONFIRMED", 502, "",
