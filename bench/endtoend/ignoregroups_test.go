@@ -88,7 +88,7 @@ func TestIgnoredGroupsAreNotImportedOrRecovered(t *testing.T) {
 	f.unlink()
 	f.write(f.ana, "imported")
 	f.link(f.own)
-	f.waitBody(f.c, "/chats", "imported")
+	f.waitBody(f.c, "/chats/"+f.ana+"/messages", "imported") // it precedes a message that was stored within the same second
 	f.wantNoTraceOf(group)
 }
 
