@@ -183,6 +183,38 @@ func TestRule11StaleOwnerMovesNoCursor(t *testing.T) {
 	})
 }
 
+// A stopped account writes nothing but its deliveries, so only they can show its owner that an export has raised the fence.
+func TestSavingDeliveriesEndsOnlyFencedOwnerships(t *testing.T) {
+	t.Parallel()
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		ctx := storetest.Context(t)
+		s := storetest.Open(t, url, "n1")
+		successor := storetest.Open(t, url, "n2")
+		_, current := storetest.Acquire(t, s, 1, 10)
+		storetest.Must(t, s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.StartPoint{}))
+
+		dead := account.Delivery{Webhook: "wh_1", Events: []int64{1}, State: "dead", EventID: "evt_1"}
+		for c, write := range map[ownership.Cliente]struct {
+			cursors    []account.Cursor
+			deliveries []account.Delivery
+		}{
+			2: {cursors: []account.Cursor{{Webhook: "wh_1", Sequence: 1}}},
+			3: {deliveries: []account.Delivery{dead}},
+			4: {deliveries: asDone(dead)},
+		} {
+			_, fenced := storetest.Acquire(t, s, c, 10)
+			storetest.Acquire(t, successor, c, 20)
+
+			storetest.Must(t, s.Deliveries.Save(ctx, cursorsByHold{current: write.cursors, fenced: write.cursors},
+				lettersByHold{current: write.deliveries, fenced: write.deliveries}))
+			if err := fenced.Check(time.Now()); !errors.Is(err, ownership.ErrFenced) {
+				t.Errorf("%+v: the former owner has the error %v, want ErrFenced", write, err)
+			}
+			storetest.Must(t, current.Check(time.Now()))
+		}
+	})
+}
+
 func formatInts(list []int64) (texts []string) {
 	for _, n := range list {
 		texts = append(texts, fmt.Sprint(n))

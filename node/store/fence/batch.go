@@ -107,3 +107,37 @@ func PinTokens[T any](byHold map[*ownership.Hold]T) (owners []Owner, release fun
 		}
 	}
 }
+
+// EndFenced ends the ownerships whose fences hold another token. It returns errors untranslated.
+func EndFenced(ctx context.Context, db *database.Client, owners []Owner) error {
+	clientes := make([]int64, len(owners))
+	for i, o := range owners {
+		clientes[i] = int64(o.Cliente())
+	}
+
+	rows, err := db.Query(ctx, "SELECT cliente, generation, revision FROM fences WHERE cliente = ANY ($1::bigint[])", clientes)
+	if err != nil {
+		return err
+	}
+	defer rows.Close()
+
+	tokens := make(map[ownership.Cliente]ownership.Token, len(owners))
+	for rows.Next() {
+		var c ownership.Cliente
+		var token ownership.Token
+		if err := rows.Scan(&c, &token.Generation, &token.Revision); err != nil {
+			return err
+		}
+		tokens[c] = token
+	}
+	if err := rows.Err(); err != nil {
+		return err
+	}
+
+	for _, o := range owners {
+		if tokens[o.Cliente()] != o.Pinned {
+			o.End(ownership.ErrFenced)
+		}
+	}
+	return nil
+}

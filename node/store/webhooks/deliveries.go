@@ -98,7 +98,7 @@ func (d *Deliveries) advanceCursors(ctx context.Context, owners []fence.Owner, c
 			e.add(o, c.Webhook, c.Sequence)
 		}
 	}
-	return d.putEntries(ctx, putCursorsSQL, e)
+	return d.putEntries(ctx, owners, putCursorsSQL, e)
 }
 
 func (d *Deliveries) putDeliveries(ctx context.Context, owners []fence.Owner, deliveries map[*ownership.Hold][]account.Delivery) error {
@@ -130,11 +130,12 @@ func (d *Deliveries) putDeliveries(ctx context.Context, owners []fence.Owner, de
 		}
 	}
 
-	err := d.putEntries(ctx, putDeliveriesSQL, put, number, ids, tries, status, reasons, states, attempts, first, events, chats, names)
+	err := d.putEntries(ctx, owners, putDeliveriesSQL, put,
+		number, ids, tries, status, reasons, states, attempts, first, events, chats, names)
 	if err != nil {
 		return err
 	}
-	return d.putEntries(ctx, deleteDeliveriesSQL, done)
+	return d.putEntries(ctx, owners, deleteDeliveriesSQL, done)
 }
 
 // entries is a list of log positions, one slice per column, for statements that write for many accounts.
@@ -150,12 +151,17 @@ func (e *entries) add(o fence.Owner, webhook string, sequence int64) {
 	e.sequences = append(e.sequences, sequence)
 }
 
-// putEntries executes a statement whose first parameters are entries.
-func (d *Deliveries) putEntries(ctx context.Context, statement string, e entries, more ...any) error {
+// putEntries executes a statement whose first parameters are entries. If it skips any, the fenced ownerships end, because a stopped
+// account has no other write that would notice.
+func (d *Deliveries) putEntries(ctx context.Context, owners []fence.Owner, statement string, e entries, more ...any) error {
 	if len(e.clientes) == 0 {
 		return nil
 	}
+
 	lists := []any{e.clientes, e.generations, e.revisions, e.webhooks, e.sequences}
-	_, err := d.db.Exec(database.Typed(ctx), statement, append(lists, more...)...)
-	return err
+	written, err := database.RowsAffected(d.db.Exec(database.Typed(ctx), statement, append(lists, more...)...))
+	if err != nil || int(written) == len(e.clientes) {
+		return err
+	}
+	return fence.EndFenced(ctx, d.db, owners)
 }
