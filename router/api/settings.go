@@ -126,9 +126,7 @@ func affectsOutbox(patch []byte) bool {
 type SettingsStore interface {
 	Settings(ctx context.Context, c ownership.Cliente) (account.Settings, error)
 	// ChangeSettings applies change to the settings and returns the result. If change fails, nothing is stored.
-	ChangeSettings(
-		ctx context.Context, c ownership.Cliente, change func(*account.Settings) error,
-	) (account.Settings, error)
+	ChangeSettings(ctx context.Context, c ownership.Cliente, change func(*account.Settings) error) (account.Settings, error)
 }
 
 // ShowSettings handles GET /session/settings. The account need not exist yet.

@@ -84,8 +84,7 @@ func (s *Keys) PutKey(ctx context.Context, k account.Key) error {
 
 // ChangeKey lets change modify the Grants, Default and FormerSecrets of an unexpired key, and returns the result. It fails with
 // account.ErrNoKey, or with the error of change or Versions.Require. change may run more than once.
-func (s *Keys) ChangeKey(ctx context.Context, name string, change func(*account.Key) error,
-) (k account.Key, err error) {
+func (s *Keys) ChangeKey(ctx context.Context, name string, change func(*account.Key) error) (k account.Key, err error) {
 	var changeErr error
 	err = s.db.DoTxn(ctx, nil, func(ctx context.Context) error {
 		// This also locks the row, so that a concurrent change can't bring back a replaced secret.

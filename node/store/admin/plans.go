@@ -40,9 +40,7 @@ func (s *Plans) Plan(ctx context.Context, c ownership.Cliente) (account.Plan, er
 
 // ChangePlan applies change to an account's plan while it is locked, and returns the result. change may be called more than once. The
 // errors are those of Versions.Require.
-func (s *Plans) ChangePlan(
-	ctx context.Context, c ownership.Cliente, change func(*account.Plan),
-) (plan account.Plan, err error) {
+func (s *Plans) ChangePlan(ctx context.Context, c ownership.Cliente, change func(*account.Plan)) (plan account.Plan, err error) {
 	var rejected error
 	err = s.db.DoTxn(ctx, nil, func(ctx context.Context) error {
 		if plan, err = s.lock(ctx, c); err != nil {
