@@ -56,6 +56,25 @@ func TestWidenedKeyKeepsItsDefaultAccount(t *testing.T) {
 	}
 }
 
+func TestKeyChangeWarnsOfALostDefaultAccount(t *testing.T) {
+	t.Parallel()
+	url := "http://" + start(t, newFixture(), func(*Config) {}).public + "/keys"
+	fetch(t, "POST", url, `{"name":"shop","clientes":"51"}`)
+
+	for _, step := range []struct{ body, want string }{
+		{`{"clientes":[52]}`, "now use account 52 instead of 51"},
+		{`{"clientes":[51,52],"default_cliente_id":51}`, ""},
+		{`{"clientes":[51,52,53]}`, ""},
+		{`{"clientes":[52,53]}`, "no longer use account 51"},
+		{`{"clientes":[52]}`, ""},
+	} {
+		got := fetch(t, "PATCH", url+"/shop", step.body)
+		if got.code != 200 || !strings.Contains(got.body, step.want) || strings.Contains(got.body, "warning") != (step.want != "") {
+			t.Errorf("%s: got %d %s, want the warning %q", step.body, got.code, got.body, step.want)
+		}
+	}
+}
+
 func TestInvalidKeyChangesAreRejected(t *testing.T) {
 	t.Parallel()
 	url := "http://" + start(t, newFixture(), func(c *Config) { c.Chat = parseChat }).public + "/keys"

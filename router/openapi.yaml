@@ -208,6 +208,7 @@ paths:
                   restricted_accounts: {total: 0, items: []}
                   offline_accounts: {total: 0, items: []}
                   offline_phones: {total: 0, items: []}
+                  suspended_accounts: {total: 0, items: []}
                   stuck_outboxes: {total: 0, items: []}
                   paused_outboxes: {total: 0, items: []}
                   expiring_batches: {total: 0, items: []}
@@ -7420,7 +7421,9 @@ components:
         will_fail:
           $ref: "#/components/schemas/KeyDependents"
           description: After a change, what the key no longer permits. It is absent if that couldn't be counted.
-        warning: {type: string, description: "Present if the key has no effect yet, for example because the node doesn't require keys."}
+        warning:
+          type: string
+          description: Present if a new key has no effect because the node doesn't require keys, or if a change removed its default account.
     APIKeyList:
       type: object
       required: [keys, next_cursor]
@@ -8046,6 +8049,9 @@ components:
         offline_phones:
           $ref: "#/components/schemas/AccountProblems"
           description: Accounts whose phone has been silent for 10 days. WhatsApp unlinks them after 14.
+        suspended_accounts:
+          $ref: "#/components/schemas/AccountProblems"
+          description: Accounts that an operator has suspended.
         stuck_outboxes: {$ref: "#/components/schemas/AccountProblems"}
         paused_outboxes:
           $ref: "#/components/schemas/OutboxProblems"
@@ -9551,7 +9557,7 @@ components:
           required: [losses]
           properties:
             losses: {$ref: "#/components/schemas/SuspensionLosses"}
-            warning: {type: string, description: Present if the suspended ID has no account.}
+            warning: {type: string, description: Present if an ID without an account is suspended or resumed.}
     SuspensionLosses:
       type: object
       description: When the suspension, or one that begins now, starts to lose something. `null` means never.

@@ -22,7 +22,7 @@ func TestConsoleEditsAPlanAndSuspends(t *testing.T) {
 	b.run(chromedp.Click("#edit-plan"), chromedp.SendKeys("#retention_seconds", "0"), chromedp.SendKeys("#storage_bytes", "500"),
 		chromedp.SendKeys("#min_send_pace_ms", "2.5"))
 	b.clickButton("dialog", "Save")
-	b.waitText("plan-form", "Retention must be between 1 hr")
+	b.waitText("plan-form", "Retention must be between 1 hr and 7 days")
 	b.run(chromedp.SetValue("#retention_seconds", "2"))
 	b.clickButton("dialog", "Save")
 	b.clickButton(`dialog[contains(., "older than 2 days")]`, "Apply limits")
@@ -34,7 +34,9 @@ func TestConsoleEditsAPlanAndSuspends(t *testing.T) {
 	b.run(chromedp.Click("#suspend"))
 	b.clickButton(`dialog[contains(., "First queued message expires")]`, "Suspend account")
 	b.waitText("suspended", "are deleted from")
-	b.open("#/accounts")
+	b.open("#/overview")
+	b.waitText("attention", "is suspended")
+	b.open("#/accounts?state=suspended")
 	b.waitText("accounts", "Suspended")
 
 	tenant := f.browse(n, "/#/accounts/51/inbox")
@@ -52,4 +54,8 @@ func TestConsoleEditsAPlanAndSuspends(t *testing.T) {
 	tenant.run(chromedp.WaitNotPresent("#suspended"), chromedp.WaitVisible("#tab-inbox"))
 	b.open("#/audit")
 	b.waitText("main", "Changed the plan")
+
+	b.open("#/accounts/510/plan")
+	b.run(chromedp.Click("#suspend"))
+	b.clickButton(`dialog[contains(., "No account has this ID")]`, "Cancel")
 }

@@ -118,6 +118,9 @@ func TestTenantCannotShedAPlan(t *testing.T) {
 	}
 	f.asOperator("PATCH", "/session/plan", object{"suspended": true})
 	f.want(200, "GET", "/session/plan", nil, `"max_new_chats_per_day":5`, "No account has this ID")
+	if resumed := f.asOperator("PATCH", "/session/plan", object{"suspended": false}); !strings.Contains(resumed, "No account has this ID") {
+		t.Errorf("resuming an ID without an account gave no warning: %s", resumed)
+	}
 
 	f.asOperator("DELETE", "/keys/tenant", nil)
 	f.asOperator("DELETE", "/keys/assistant", nil)

@@ -39,8 +39,9 @@ type Overview struct {
 	Unlinked, Restricted, Offline, StuckOutboxes Sample[Problem]
 	FailingWebhooks, MissedEvents                Sample[Webhook]
 
-	OfflinePhones Sample[Problem]
-	WaitingChats  Sample[Problem]
+	OfflinePhones     Sample[Problem]
+	WaitingChats      Sample[Problem]
+	SuspendedAccounts Sample[Problem]
 
 	PausedOutboxes, ExpiringBatches Sample[OutboxProblem]
 	FailedMessages                  Sample[Failures]

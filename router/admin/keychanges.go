@@ -89,9 +89,21 @@ func (h *Handler) ChangeKey(ctx context.Context, req *call.Request, store KeySto
 
 	body := keyBodyOf(&k, after)
 	body.WillFail = h.willFail(ctx, store, &k, after)
+	if from, to := before.DefaultAccount(), after.DefaultAccount(); from != 0 && from != to && patch.Default == nil {
+		body.Warning = lostDefaultWarning(from, to)
+	}
+
 	resp := call.JSON(http.StatusOK, body)
 	resp.Audit.Changed = changedKeyFields(before, after)
 	return resp
+}
+
+// lostDefaultWarning says what happens to callers that rely on a default account which the key has lost. to is the new default, or 0.
+func lostDefaultWarning(from, to ownership.Cliente) string {
+	if to == 0 {
+		return fmt.Sprintf("requests without X-Cliente-Id no longer use account %d; to undo that, also set default_cliente_id", from)
+	}
+	return fmt.Sprintf("requests without X-Cliente-Id now use account %d instead of %d; to undo that, also set default_cliente_id", to, from)
 }
 
 func changedKeyFields(before, after *keys.Grant) (names []string) {

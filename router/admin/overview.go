@@ -70,6 +70,7 @@ type attentionBody struct {
 	Restricted *sampleBody[problemBody]        `json:"restricted_accounts"`
 	Offline    *sampleBody[problemBody]        `json:"offline_accounts"`
 	Phones     *sampleBody[problemBody]        `json:"offline_phones"`
+	Suspended  *sampleBody[problemBody]        `json:"suspended_accounts"`
 	Outboxes   *sampleBody[problemBody]        `json:"stuck_outboxes"`
 	Webhooks   *sampleBody[failingWebhookBody] `json:"failing_webhooks"`
 	Missed     *sampleBody[failingWebhookBody] `json:"missed_events"`
@@ -209,7 +210,7 @@ func overview(ctx context.Context, req *call.Request, source Overviews) (call.Re
 	}
 	b := overviewBody{AsOf: rest.Time(o.AsOf), OnHoldSince: rest.TimeOrNull(o.SuspendedSince), Attention: attentionBody{
 		Unlinked: sampleOf(o.Unlinked, limit, problemOf), Restricted: sampleOf(o.Restricted, limit, problemOf),
-		Phones:  sampleOf(o.OfflinePhones, limit, problemOf),
+		Phones: sampleOf(o.OfflinePhones, limit, problemOf), Suspended: sampleOf(o.SuspendedAccounts, limit, problemOf),
 		Offline: sampleOf(o.Offline, limit, problemOf), Outboxes: sampleOf(o.StuckOutboxes, limit, problemOf),
 		Paused: sampleOf(o.PausedOutboxes, limit, outboxProblemOf), Expiring: sampleOf(o.ExpiringBatches, limit, outboxProblemOf),
 		Failed: sampleOf(o.FailedMessages, limit, failuresOf), Waiting: sampleOf(o.WaitingChats, limit, waitingChatsOf),

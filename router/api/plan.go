@@ -79,7 +79,7 @@ func (h *Handler) showPlan(ctx context.Context, req *call.Request) call.Response
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
 	}
-	return h.planWithLosses(ctx, req, plan)
+	return h.planWithLosses(ctx, req, plan, plan.Suspended)
 }
 
 // lossesBody says when a suspension begins to lose something. A nil time means never.
@@ -88,8 +88,9 @@ type lossesBody struct {
 	EventsAt *string `json:"events_at"`
 }
 
-// planWithLosses builds the response of both routes. For an active account, the losses are those of a suspension that begins now.
-func (h *Handler) planWithLosses(ctx context.Context, req *call.Request, plan account.Plan) call.Response {
+// planWithLosses builds the response of both routes. For an active account, the losses are those of a suspension that begins now. If
+// expectsAccount is true, an ID without an account gets a warning, because it may be a typo.
+func (h *Handler) planWithLosses(ctx context.Context, req *call.Request, plan account.Plan, expectsAccount bool) call.Response {
 	expiry, err := h.Plans().FirstExpiry(ctx, req.Cliente)
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
@@ -101,8 +102,8 @@ func (h *Handler) planWithLosses(ctx context.Context, req *call.Request, plan ac
 	}
 
 	var warning string
-	if exists, err := h.Exists(ctx, req.Cliente); plan.Suspended && err == nil && !exists {
-		warning = "No account has this ID, so the suspension applies only to a future one"
+	if exists, err := h.Exists(ctx, req.Cliente); expectsAccount && err == nil && !exists {
+		warning = "No account has this ID, so this applies only to a future one"
 	}
 	return call.JSON(http.StatusOK, struct {
 		planBody
@@ -138,7 +139,7 @@ func (h *Handler) changePlan(ctx context.Context, req *call.Request) call.Respon
 		return req.Reject(codes.SettingsNotApplied)
 	}
 
-	resp := h.planWithLosses(ctx, req, plan)
+	resp := h.planWithLosses(ctx, req, plan, plan.Suspended || patch["suspended"] != nil)
 	resp.Audit.Changed = slices.Sorted(maps.Keys(patch))
 
 	// The caller's next request may reach any node. SuspendedAt can be from a clock that is ahead, hence the limit.

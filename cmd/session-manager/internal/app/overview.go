@@ -154,6 +154,9 @@ func addToOverview(o *account.Overview, a *api.Account, limitedUntil time.Time) 
 	if a.Activity.PhoneOffline && a.Phone != "" && !a.Stopped {
 		o.OfflinePhones.Add(account.Problem{Cliente: int64(a.Cliente), Label: a.Label, Since: a.Activity.PhoneSilentSince()})
 	}
+	if a.Plan.Suspended {
+		o.SuspendedAccounts.Add(account.Problem{Cliente: int64(a.Cliente), Label: a.Label, Since: a.Plan.SuspendedAt})
+	}
 
 	p := account.Problem{Cliente: int64(a.Cliente), Label: a.Label, Reason: a.Problem().Message}
 	switch {

@@ -62,12 +62,13 @@ export default function Account({me, cliente, path: [name, ...path], query}) {
     setDeleting(true);
     try {
       const response = await send("DELETE", "session", {cliente});
-      const hasKeys = response.headers.get("X-Session-Error")?.includes("KEYS_NOT_REVOKED");
+      let hasKeys = response.headers.get("X-Session-Error")?.includes("KEYS_NOT_REVOKED");
       await status.reload();
+      if (me.may("operator") && await offerToRevokeKeys(cliente)) hasKeys = false; // first, or the list would show the ID as invited
+
       navigate(href("accounts"));
       await new Promise(resolve => addEventListener("hashchange", resolve, {once: true}));
       toast(hasKeys ? t("Account deleted. API keys still name its ID.") : t("Account deleted."));
-      if (me.may("operator")) await offerToRevokeKeys(cliente);
     } finally {
       setDeleting(false);
     }

@@ -4,20 +4,27 @@ import {nullOn, request} from "../lib/api.js";
 import {t} from "../lib/i18n.js";
 import {confirm} from "../lib/ui.js";
 
-/** offerToRevokeKeys asks about each key separately, because some may also serve other accounts. @param {string} cliente */
+/**
+ * offerToRevokeKeys asks about each key separately, because some may also serve other accounts. It reports whether it has revoked the last
+ * key that named the account.
+ * @param {string} cliente
+ */
 export async function offerToRevokeKeys(cliente) {
   let cursor = "";
   let hasRevoked = false;
+  let hasKept = false;
   do {
     /** @type {{keys: import("#api").ApiKey[], next_cursor: string | null}} */
     const page = await request("GET", "keys", {query: {limit: 200, cursor}});
-    for (const key of page.keys) {
-      if (key.clientes.split(",").includes(cliente) && await offerToRevoke(key, cliente)) hasRevoked = true;
+    for (const key of page.keys.filter(key => key.clientes.split(",").includes(cliente))) {
+      if (await offerToRevoke(key, cliente)) hasRevoked = true;
+      else hasKept = true;
     }
     cursor = page.next_cursor ?? "";
   } while (cursor);
 
   if (hasRevoked) await request("DELETE", "session", {cliente}).catch(nullOn(404)); // the plan stays while a key lists the ID
+  return hasRevoked && !hasKept;
 }
 
 /** @param {import("#api").ApiKey} key @param {string} id */

@@ -15,6 +15,7 @@ export default {
     "El ID {n} pertenece a {name}. {setup} Elige otro ID o abre esa cuenta desde la lista.",
   "ID {n}": "ID {n}",
   "Invited|accounts": "Invitadas",
+  "Suspended|accounts": "Suspendidas",
   "It has {things}.": "Tiene {things}.",
   "It was set up earlier.": "Se configuró anteriormente.",
   "Loading accounts…": "Cargando cuentas…",

@@ -23,6 +23,7 @@ const filters = [
   {value: "", label: t("All|accounts"), matches: () => true},
   ...Object.entries(kinds).map(([value, {label}]) => ({value, label, matches: (/** @type {Row} */ row) => row.health.kind === value})),
   {value: "invited", label: t("Invited|accounts"), matches: row => Boolean(row.account.setup)},
+  {value: "suspended", label: t("Suspended|accounts"), matches: row => Boolean(row.account.suspended)},
   {value: "problems", label: t("With problems"), matches: row => row.problems.length > 0},
 ];
 

@@ -97,6 +97,9 @@ function groupsOf(a, cluster) {
     {icon: "phone", tone: "warn", action: t("View account"),
       ...ofAccounts(a.offline_phones ?? {total: 0, items: []}, "connection", account =>
         [t("The phone of {account} seems to be offline", {account}), t("Open WhatsApp on it. After 14 days, the account is unlinked.")])},
+    {icon: "pause", tone: "warn", action: t("View plan"),
+      ...ofAccounts(a.suspended_accounts ?? {total: 0, items: []}, "plan", account =>
+        [t("{account} is suspended", {account}), t("It receives messages, but sends none.")])},
     {icon: "webhook", tone: "warn", action: t("View webhooks"), total: webhooks.total, entries: webhooks.items.map(ofWebhook)},
     {icon: "webhook", tone: "warn", action: t("View webhooks"), total: missed.total, entries: missed.items.map(ofMissedEvents)},
     {icon: "clock", tone: "warn", action: t("View outbox"), ...ofAccounts(a.stuck_outboxes, "outbox", (account, p) =>

@@ -67,6 +67,9 @@ export default {
   "What you see may be out of date.": "Lo que ves puede estar desactualizado.",
   "WhatsApp has restricted {account}": "WhatsApp restringió {account}",
   "{account} is offline": "{account} está sin conexión",
+  "{account} is suspended": "{account} está suspendida",
+  "It receives messages, but sends none.": "Recibe mensajes, pero no envía ninguno.",
+  "View plan": "Ver plan",
   "{account} was unlinked": "Se desvinculó {account}",
   "{n} more like this": "{n} más de este tipo",
 };

@@ -47,6 +47,8 @@ export default {
   "Queued messages that haven't expired are sent, webhooks get the events that have waited, and API keys work again.":
     "Se envían los mensajes en cola que no vencieron, los webhooks reciben los eventos en espera y las claves de API vuelven a funcionar.",
   "Account resumed.": "Cuenta reactivada.",
+  "No account has this ID, so the suspension applies only to a future one.":
+    "Ninguna cuenta tiene este ID, así que la suspensión solo se aplicará a una futura.",
   "Suspended since {time}": "Suspendida desde el {time}",
   "Not suspended": "No está suspendida",
   "Suspension": "Suspensión",

@@ -63,7 +63,7 @@ export default function PlanTab({me, cliente, account, refresh}) {
   </div>`;
   return html`
     <${Async} of=${loaded}>${show}<//>
-    ${edited && html`<${EditLimits} plan=${edited} change=${change} onClose=${() => setEdited(null)} />`}`;
+    ${edited && html`<${EditLimits} plan=${edited} account=${account} change=${change} onClose=${() => setEdited(null)} />`}`;
 }
 
 /** inputOf returns a limit in the unit of its input. @param {Plan} plan @param {Limit} limit */
@@ -75,6 +75,15 @@ function parse({title, unit, min, max, format}, text) {
   const value = Math.round(Number(text) * unit);
   if (value >= min && value <= max) return value;
   throw new Error(t("{name} must be between {min} and {max}.", {name: title, min: format(min), max: format(max)}));
+}
+
+/**
+ * boundedByNode lowers the longest retention to the node's, which an account shows unless its plan has a shorter one.
+ * @param {Limit} limit @param {Plan} plan @param {TabProps["account"]} account
+ */
+function boundedByNode(limit, plan, account) {
+  const ofNode = limit.name === "retention_seconds" && !plan.retention_seconds && account?.retention_seconds;
+  return {...limit, max: ofNode || limit.max};
 }
 
 /** lossesOf says what a change can delete. @param {Plan} plan @param {Record<string, number | null>} body */
@@ -89,12 +98,12 @@ function lossesOf(plan, body) {
 
 /**
  * EditLimits saves only the limits that the user changed, because the inputs show rounded values.
- * @param {{plan: Plan, change: import("./suspension.js").Change, onClose(): void}} props
+ * @param {{plan: Plan, account: TabProps["account"], change: import("./suspension.js").Change, onClose(): void}} props
  */
-function EditLimits({plan, change, onClose}) {
+function EditLimits({plan, account, change, onClose}) {
   /** @param {FormData} data */
   async function save(data) {
-    const changed = limits.filter(limit => data.get(limit.name) !== inputOf(plan, limit));
+    const changed = limits.filter(limit => data.get(limit.name) !== inputOf(plan, limit)).map(limit => boundedByNode(limit, plan, account));
     const body = Object.fromEntries(changed.map(limit => [limit.name, parse(limit, String(data.get(limit.name)))]));
 
     const losses = lossesOf(plan, body);

@@ -39,8 +39,10 @@ export function Suspension({cliente, account, plan, change}) {
 
   async function suspend() {
     const {losses} = await request("GET", "session/plan", {cliente});
+    const text = account ? html`${effects}<${Losses} losses=${losses} />`
+      : t("No account has this ID, so the suspension applies only to a future one.");
     confirm({
-      title: t("Suspend {name}?", {name}), action: t("Suspend account"), text: html`${effects}<${Losses} losses=${losses} />`,
+      title: t("Suspend {name}?", {name}), action: t("Suspend account"), text,
       run: () => change({suspended: true}, t("Account suspended.")),
     });
   }
