@@ -9202,6 +9202,7 @@ components:
       properties:
         results: {type: array, items: {$ref: "#/components/schemas/RecipientCheck"}}
         opt_out_keywords: {type: array, items: {type: string}, description: "The replies that opt a person out. Without any, STOP does nothing."}
+        account_country: {type: string, description: "The country of the account's own number, such as `AR`. Absent if it isn't known."}
         ends_at: {type: string, format: date-time, description: "With `forecast`, about when the last message would leave."}
     RecipientCheck:
       type: object

@@ -191,6 +191,39 @@ func TestNewBatchLeavesOutFlawedRowsAndKeepsCellsAsText(t *testing.T) {
 	b.waitText("outbox", "Row 5")
 }
 
+func TestNewBatchFollowsTheAccountsCountry(t *testing.T) {
+	_, b := openNewBatch(t)
+	b.waitScript(`[localStorage.setItem("session-manager.country.999999", "BR")]`)
+	file, err := filepath.Abs("testdata/sheets/appointments-es-AR.xlsx")
+	b.must(err)
+
+	b.run(chromedp.Reload(), chromedp.WaitVisible("#batch-paste"), chromedp.SetUploadFiles("#batch-file", []string{file}))
+	b.waitScript(`(fields => fields?.country.value === "AR" && fields.locale.value === "es-AR")(document.forms["batch-form"]?.elements)`)
+	b.setBatchField("country", "BR")
+	b.waitScript(`document.forms["batch-form"]?.elements.locale.value === "pt-BR"`)
+}
+
+func TestNewBatchSaysThatAnotherTextIsQueued(t *testing.T) {
+	_, b := openNewBatch(t)
+	b.fillBatch("Name\tPhone\tDay\tTime\nAna\t51988880103\tMonday\t10:00\nBen\t51988880104\tMonday\t10:00")
+	b.setBatchField("filterColumn", "Day")
+	b.setBatchField("filterValue", "Monday")
+	b.previewBatch()
+	b.queueBatch(2)
+
+	// The corrected sheet lacks the filter's column.
+	b.run(chromedp.Click("#batch-back"), chromedp.Click("#batch-replace"))
+	b.pasteCells("Name\tPhone\tTime\nAna\t51988880103\t10:00\nBen\t51988880104\t12:00")
+	b.wantBatchRows(b.previewBatch(),
+		"2|+5551988880103|Ana at 10:00|Already in this batch",
+		"3|+5551988880104|Ben at 12:00|Queued with another text")
+
+	b.run(chromedp.Click("#batch-back"), chromedp.Click("[name=allowSeveral]"))
+	b.previewBatch()
+	b.waitText("batch-summary", "already have a message in this batch: 1.")
+	b.queueBatch(1)
+}
+
 func TestNewBatchWarnsAboutOneTextForSeveralDays(t *testing.T) {
 	_, b := openNewBatch(t)
 	b.fillBatch("Name\tPhone\tDay\tTime\nAna\t51988880103\t5/1/27\t10:00\nBen\t51988880104\t12/1/27\t10:00")
@@ -221,7 +254,7 @@ func TestNewBatchIsCompletedOnceAfterAnInterruption(t *testing.T) {
 	b.queueBatch(2)
 	b.waitScript(`!JSON.stringify(localStorage).includes("weekly")`)
 
-	// With several messages per number, only the keys prevent duplicates, also after the rows have moved.
+	// With several messages per number, only a new text is added, also after the rows have moved.
 	b.run(chromedp.Click("#batch-back"), chromedp.Click("[name=allowSeveral]"), chromedp.Click("#batch-replace"))
 	b.pasteCells("Title\n" + sheet + "\nSibling\t51988880000\t10:30")
 	b.previewBatch()

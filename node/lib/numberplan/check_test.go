@@ -72,3 +72,14 @@ func TestCheckReadsMobilesInEverySpelling(t *testing.T) {
 		}
 	}
 }
+
+func TestCountryOf(t *testing.T) {
+	t.Parallel()
+	for number, want := range map[string]string{
+		"+5491155550101": "AR", "5491100000051": "AR", "+14165550123": "CA", "+10000000000": "US", "+80012345678": "", "": "",
+	} {
+		if got := CountryOf(number); got != want {
+			t.Errorf("%q: got %q, want %q", number, got, want)
+		}
+	}
+}

@@ -2,6 +2,7 @@
 package numberplan
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -26,6 +27,21 @@ func Country(text string) (country string, ok bool) {
 		country = region.Canonicalize().String()
 	}
 	return country, phonenumbers.GetSupportedRegions()[country]
+}
+
+// CountryOf returns the two capital letters of a full number's country, or "".
+func CountryOf(number string) string {
+	parsed, err := phonenumbers.Parse("+"+phonenumber.Normalize(number), "")
+	if err != nil {
+		return ""
+	}
+
+	// Some countries share a calling code. Its main country stands in if no numbering plan has the number.
+	main := phonenumbers.GetRegionCodeForCountryCode(int(parsed.GetCountryCode()))
+	if country := cmp.Or(phonenumbers.GetRegionCodeForNumber(parsed), main); phonenumbers.GetSupportedRegions()[country] {
+		return country
+	}
+	return ""
 }
 
 // ErrAmbiguous means that the same digits are a valid number both with and without a country code.

@@ -31,6 +31,7 @@ const (
 type checksBody struct {
 	Results        []numberBody `json:"results"`
 	OptOutKeywords []string     `json:"opt_out_keywords"`
+	AccountCountry string       `json:"account_country,omitempty"`
 	EndsAt         *string      `json:"ends_at,omitempty"`
 }
 
@@ -58,6 +59,13 @@ func (h *handler) checkNumbers(ctx context.Context, req *call.Request, stores St
 		return h.reject(req, err)
 	}
 	body.OptOutKeywords = settings.Rules.OptOutKeywords.List()
+
+	snapshot, err := h.Snapshot(ctx, req.Cliente)
+	if err != nil {
+		return h.reject(req, err)
+	}
+	body.AccountCountry = numberplan.CountryOf(cmp.Or(snapshot.Phone, snapshot.LastPhone))
+
 	if err := addStandings(ctx, req, stores, body.Results); err != nil {
 		return h.reject(req, err)
 	}

@@ -41,7 +41,7 @@ export function problemsOf(cluster, missing) {
   /** @param {string} node @param {string} [since] */
   function down(node, since) {
     const last = cluster?.activity?.find(e => e.node === node);
-    return {title: t("{node} is down", {node}), advice: last?.recovery ? `${describe(last)}. ${advice.down}` : advice.down, since};
+    return {title: t("{node} is down", {node}), advice: last?.recovery ? `${describe(last)}.` : advice.down, since};
   }
 
   /** @type {ReturnType<typeof problemsOf>} */

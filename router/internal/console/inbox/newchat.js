@@ -16,7 +16,7 @@ export function NewChat({client, onOpen, onClose}) {
   /** @param {FormData} data */
   async function open(data) {
     const typed = String(data.get("to"));
-    const country = defaultCountry();
+    const country = defaultCountry(client.cliente);
     if (country && !typed.includes("+")) {
       const found = await client.lookUp(typed, country);
       if (!found.exists || !found.phone) throw new Error(found.error?.message ?? t("That number isn't on WhatsApp."));
@@ -33,7 +33,7 @@ export function NewChat({client, onOpen, onClose}) {
       <${Field} label=${t("Phone number")} hint=${t("Include the country code.")}>
         <input id="to" name="to" type="tel" required autocomplete="off" placeholder=${example} />
       <//>
-      <${CountryField} />
+      <${CountryField} cliente=${client.cliente} />
     <//>
   <//>`;
 }
@@ -43,7 +43,7 @@ export function SendOnly({inbox}) {
   const [to, setTo] = useState(""), draft = inbox.draftFor("");
   async function send() {
     const done = draft.content.sendAt ? t("Message scheduled.") : t("Message sent.");
-    if (await draft.send(to.trim(), (body, key) => inbox.client.send(body, key, defaultCountry()))) toast(done);
+    if (await draft.send(to.trim(), (body, key) => inbox.client.send(body, key, defaultCountry(inbox.client.cliente)))) toast(done);
   }
   return html`<${Card} class="inbox-send-only" title=${t("Send a message")}
     description=${t("Your API key can send messages, but it needs the read scope to show chats.")}>
@@ -51,7 +51,7 @@ export function SendOnly({inbox}) {
       <input id="to" type="tel" autocomplete="off" placeholder=${example} value=${to}
         onInput=${(/** @type {{currentTarget: HTMLInputElement}} */ e) => setTo(e.currentTarget.value)} />
     <//>
-    <${CountryField} />
+    <${CountryField} cliente=${inbox.client.cliente} />
     <${Composer} draft=${draft} onSend=${send} />
   <//>`;
 }

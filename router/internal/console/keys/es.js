@@ -65,7 +65,7 @@ export default {
   "Only {n} chats": "Solo {n} chats",
   "Phone numbers or JIDs": "Números de teléfono o JID",
   "Queued messages that will fail: {n}": "Mensajes en cola que fallarán: {n}",
-  "Read Prometheus metrics.": "Leer las métricas de Prometheus.",
+  "Read Prometheus metrics, which cover all accounts.": "Leer las métricas de Prometheus, que abarcan todas las cuentas.",
   "Read accounts, chats, events and QR codes.": "Leer cuentas, chats, eventos y códigos QR.",
   "Reduce access": "Reducir acceso",
   "Reduce the access of {name}?": "¿Reducir el acceso de {name}?",

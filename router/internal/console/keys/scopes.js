@@ -6,6 +6,6 @@ export const scopes = [
   {name: "send", description: t("Send messages, and manage the outbox and groups.")},
   {name: "control", description: t("Link, stop and delete accounts, and change their settings.")},
   {name: "webhooks", description: t("Manage webhooks.")},
-  {name: "metrics", description: t("Read Prometheus metrics.")},
+  {name: "metrics", description: t("Read Prometheus metrics, which cover all accounts.")},
   {name: "operator", description: t("Manage keys and the cluster, and read the audit log. Requires all accounts.")},
 ];

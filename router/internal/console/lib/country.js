@@ -1,22 +1,25 @@
-// The country of phone numbers that are typed without a country code. The browser remembers it.
+// The country of phone numbers that are typed without a country code. The browser remembers it for each account, because another
+// account's country would turn them into the numbers of strangers.
 import {Field} from "./forms.js";
 import {t} from "./i18n.js";
 import {html} from "./preact.js";
 
-const storageKey = "session-manager.country";
+/** @param {string} cliente */
+const storageKey = cliente => `session-manager.country.${cliente}`;
 
-/** defaultCountry returns the value for the API's default_country. @returns {string | undefined} */
-export const defaultCountry = () => localStorage.getItem(storageKey) || undefined;
+/** defaultCountry returns the value for the API's default_country. @param {string} cliente @returns {string | undefined} */
+export const defaultCountry = cliente => localStorage.getItem(storageKey(cliente)) || undefined;
 
-/** @param {string} code */
-export const rememberCountry = code => localStorage.setItem(storageKey, code);
+/** @param {string} cliente @param {string} code */
+export const rememberCountry = (cliente, code) => localStorage.setItem(storageKey(cliente), code);
 
-/** CountryField edits the remembered country. */
-export function CountryField() {
+/** CountryField edits the remembered country. @param {{cliente: string}} props */
+export function CountryField({cliente}) {
   /** @param {{currentTarget: HTMLInputElement}} event */
-  const remember = event => rememberCountry(event.currentTarget.value.toUpperCase());
+  const remember = event => rememberCountry(cliente, event.currentTarget.value.toUpperCase());
 
   return html`<${Field} label=${t("Country")} optional hint=${t("Two letters, such as AR. Numbers from there need no country code.")}>
-    <input name="country" pattern="[A-Za-z]{2}" maxlength="2" autocomplete="off" defaultValue=${defaultCountry()} onInput=${remember} />
+    <input name="country" pattern="[A-Za-z]{2}" maxlength="2" autocomplete="off" defaultValue=${defaultCountry(cliente)}
+      onInput=${remember} />
   <//>`;
 }

@@ -5,6 +5,7 @@ export default {
   "A batch can start at most 90 days from now.": "Un lote puede empezar dentro de 90 días como máximo.",
   "All rows": "Todas las filas",
   "Allow several different messages to one number": "Permitir varios mensajes distintos a un mismo número",
+  "Already got a message": "Ya recibió un mensaje",
   "Already in this batch": "Ya está en este lote",
   "Already in this batch: {count}.": "Ya están en este lote: {count}.",
   "An earlier row has this number.": "Una fila anterior tiene este número.",
@@ -56,6 +57,12 @@ export default {
   "Repeated number": "Número repetido",
   "Replace|sheet": "Reemplazar",
   "Replies that opt out": "Respuestas para darse de baja",
+  "Its text may differ. To send this one too, give the batch another name.":
+    "Su texto puede ser distinto. Para enviar también este, ponle otro nombre al lote.",
+  "Numbers that already have a message in this batch: {count}. They get this one too, unless its text is the same.":
+    "Números que ya tienen un mensaje en este lote: {count}. También recibirán este, salvo que el texto sea el mismo.",
+  "Queued with another text": "En cola con otro texto",
+  "To send this one too, give the batch another name.": "Para enviar también este, ponle otro nombre al lote.",
   "Rounded number": "Número redondeado",
   "Row": "Fila",
   "Row with the column names": "Fila de encabezados",
@@ -78,8 +85,8 @@ export default {
     "La columna {name} tiene varias fechas, pero el texto no menciona ninguna. Comprueba que sirve para todas las filas.",
   "The expiry must be in the future, and after the start.": "El vencimiento debe ser futuro y posterior al inicio.",
   "The list below says why.": "La lista de abajo indica el motivo.",
-  "The spreadsheet dropped digits. Choose the xlsx file, or format the column as text.":
-    "La hoja de cálculo quitó dígitos. Elige el archivo xlsx o da formato de texto a la columna.",
+  "The spreadsheet dropped digits. Type the number again as text, or choose an xlsx file.":
+    "La hoja de cálculo quitó dígitos. Escribe el número de nuevo como texto o elige un archivo xlsx.",
   "The text has {field}, which isn't a column. Use the buttons below the text.":
     "El texto contiene {field}, que no es una columna. Usa los botones debajo del texto.",
   "Those messages aren't changed or repeated. To write to these people again, give the batch another name.":
@@ -99,6 +106,6 @@ export default {
   "Empty|cell": "Vacía",
   "Hidden rows, which get no message: {count}.": "Filas ocultas, que no reciben mensaje: {count}.",
   "Rows not selected": "Filas no elegidas",
-  "The cell must have just one number, with its area code. Check the country too.":
-    "La celda debe tener un solo número, con su código de área. Revisa también el país.",
+  "The cell must have one number with its area code, and no words. Check the country too.":
+    "La celda debe tener un solo número con su código de área, sin palabras. Revisa también el país.",
 };

@@ -7,7 +7,7 @@ import {Button, Card, Checkbox, Field, Form, Loading, Notice} from "../lib/ui.js
 import {readFile, readPasted} from "../sheets/read.js";
 import {Select, Source, Template} from "./fields.js";
 import {makePlan} from "./plan.js";
-import {browserLocale, countries, guessCountry, locales, zone} from "./regions.js";
+import {countries, guessCountry, guessLocale, locales, zone} from "./regions.js";
 import {badField, cellOf, filled, guessHeader, guessPhone, maxHeaderRow, tableOf} from "./table.js";
 
 /** @typedef {ReturnType<typeof newDraft>} Draft The user's choices. Columns are names, and times are datetime-local values. */
@@ -16,12 +16,13 @@ import {badField, cellOf, filled, guessHeader, guessPhone, maxHeaderRow, tableOf
 /** The choices that belong to one sheet. While they are empty, they are guessed. */
 const guessed = {header: "", phone: ""};
 
+/** The country and the locale are guessed too, but stay when the sheet is replaced. */
 const newDraft = () => ({
-  ...guessed, sheet: "", locale: browserLocale, country: guessCountry(), filterColumn: "", filterValue: "", allowSeveral: false,
+  ...guessed, sheet: "", locale: "", country: "", filterColumn: "", filterValue: "", allowSeveral: false,
   text: "", sendAt: "", expiresAt: "", tag: "",
 });
 
-/** Until the page is reloaded, a corrected sheet gets the account's last text and filter. @type {Map<string, Partial<Draft>>} */
+/** Until the page is reloaded, a corrected sheet gets the account's last text, format and filter. @type {Map<string, Partial<Draft>>} */
 const lastChoices = new Map();
 
 /**
@@ -65,23 +66,29 @@ export function BatchForm({cliente, resumed, onPlan}) {
   const [draft, setDraft] = useState(() => resumed ?? {...newDraft(), ...lastChoices.get(cliente)});
   const change = (/** @type {Partial<Draft>} */ changes) => setDraft(old => ({...old, ...changes}));
 
+  const usualCountry = useLoad(() => guessCountry(cliente), [cliente]);
+  const country = draft.country || (usualCountry.data ?? "");
+  const locale = draft.locale || guessLocale(country);
+
+  const file = source instanceof File ? source : null;
   const {data: sheets = [], error, loading} = useLoad(async () => {
     if (!source) return [];
-    return source instanceof File ? readFile(source, draft.locale) : readPasted(source);
-  }, [source, draft.locale]);
+    return source instanceof File ? readFile(source, locale) : readPasted(source);
+  }, [source, file && locale]);
   const sheet = sheets.find(({name}) => name === draft.sheet) ?? sheets.at(0);
   const header = sheet ? Number(draft.header || guessHeader(sheet)) : 0;
   const table = useMemo(() => sheet ? tableOf(sheet, header) : {columns: [], rows: []}, [sheet, header]);
   const {columns, rows} = table;
   const phone = draft.phone || guessPhone(table);
 
-  const values = filled([...new Set(rows.map(row => cellOf(row, columns, draft.filterColumn)))]);
-  const selected = rows.filter(row => !draft.filterColumn || cellOf(row, columns, draft.filterColumn) === draft.filterValue);
+  const filterColumn = columns.includes(draft.filterColumn) ? draft.filterColumn : ""; // it may be from another sheet
+  const values = filled([...new Set(rows.map(row => cellOf(row, columns, filterColumn)))]);
+  const selected = rows.filter(row => !filterColumn || cellOf(row, columns, filterColumn) === draft.filterValue);
 
   async function submit() {
-    const complete = withDefaults({...draft, phone});
+    const complete = withDefaults({...draft, phone, country, locale, filterColumn});
     validate(complete, columns, resumed);
-    lastChoices.set(cliente, {text: draft.text, filterColumn: draft.filterColumn, allowSeveral: draft.allowSeveral});
+    lastChoices.set(cliente, {text: draft.text, locale: draft.locale, filterColumn});
     onPlan({...await makePlan(cliente, {columns, rows: selected}, complete), otherValues: otherValues(table, complete)});
   }
 
@@ -90,6 +97,7 @@ export function BatchForm({cliente, resumed, onPlan}) {
     change(guessed);
   }
 
+  if (usualCountry.loading) return html`<${Loading} />`;
   if (!sheet) {
     return html`<${Card} title=${t("1. Recipients")}>
       ${resumed && html`<${Notice}>${t("Choose the same sheet again. Messages that are already in the batch won't be repeated.")}<//>`}
@@ -108,20 +116,21 @@ export function BatchForm({cliente, resumed, onPlan}) {
   const headers = sheet.rows.slice(0, maxHeaderRow).map((cells, i) => [i + 1, `${i + 1}: ${filled(cells).join(", ").slice(0, 60)}`]);
   const count = t("Rows: {selected} of {total}", {selected: formatCount(selected.length), total: formatCount(rows.length)});
   return html`<${Form} id="batch-form" autocomplete="off" submit=${t("Preview messages")} onSubmit=${submit}>
-    <${Card} title=${t("1. Recipients")} description=${`${source instanceof File ? source.name : t("Pasted cells")} · ${count}`}
+    <${Card} title=${t("1. Recipients")} description=${`${file?.name ?? t("Pasted cells")} · ${count}`}
       actions=${html`<${Button} id="batch-replace" small onClick=${clear}>${t("Replace|sheet")}<//>`}>
       <div class="columns">
         ${sheets.length > 1 && html`
           <${Select} label=${t("Sheet")} ...${choice("sheet", guessed)} value=${sheet.name} options=${pairs(sheets.map(s => s.name))} />`}
         <${Select} label=${t("Row with the column names")} ...${choice("header", guessed)} value=${header}
           options=${[[0, t("None|row")], ...headers]} />
-        ${sheet.name && html`<${Select} label=${t("Format of dates and numbers")} ...${choice("locale")} options=${locales}
-          hint=${t("December 31 is {date}.", {date: new Date(new Date().getFullYear(), 11, 31).toLocaleDateString(draft.locale)})} />`}
+        ${sheet.name && html`<${Select} label=${t("Format of dates and numbers")} ...${choice("locale")} value=${locale} options=${locales}
+          hint=${t("December 31 is {date}.", {date: new Date(new Date().getFullYear(), 11, 31).toLocaleDateString(locale)})} />`}
         <${Select} label=${t("Phone column")} ...${choice("phone")} value=${phone} options=${pairs(columns)} />
-        <${Select} label=${t("Country")} hint=${t("For numbers without a country code.")} ...${choice("country")} options=${countries} />
-        <${Select} label=${t("Send to")} ...${choice("filterColumn", {filterValue: ""})}
+        <${Select} label=${t("Country")} hint=${t("For numbers without a country code.")} ...${choice("country")} value=${country}
+          options=${countries} />
+        <${Select} label=${t("Send to")} ...${choice("filterColumn", {filterValue: ""})} value=${filterColumn}
           options=${[["", t("All rows")], ...columns.map(name => [name, t("Rows where {name} is…", {name})])]} />
-        ${draft.filterColumn && html`<${Select} label=${draft.filterColumn} ...${choice("filterValue")} options=${pairs(values)} />`}
+        ${filterColumn && html`<${Select} label=${filterColumn} ...${choice("filterValue")} options=${pairs(values)} />`}
       </div>
       ${Boolean(sheet.hiddenRows) && html`<${Notice}>${t("Hidden rows, which get no message: {count}.", {count: sheet.hiddenRows})}<//>`}
       <${Checkbox} name="allowSeveral" label=${t("Allow several different messages to one number")} checked=${draft.allowSeveral}

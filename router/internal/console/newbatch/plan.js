@@ -32,37 +32,41 @@ export async function makePlan(cliente, {columns, rows}, draft) {
     const {results} = await check({to, default_country: draft.country, national: true});
     messages.push(...part.map((row, i) => ({row: row.row, ...fill(draft.text, row, columns), check: results[i], status: "ok"})));
   }
-  markExclusions(messages, await earlierStates(cliente, draft), draft.allowSeveral);
+  const earlier = await earlierItems(cliente, draft);
+  markExclusions(messages, earlier, draft.allowSeveral);
 
   const ready = messages.filter(message => message.status === "ok");
+  const writtenBefore = ready.filter(message => earlier.has(message.check.number)).length;
   const newChats = new Set(ready.filter(message => message.check.new_chat).map(message => message.check.person)).size;
   const forecast = ready.length ? {items: ready.length, new_chats: newChats, send_at: new Date(draft.sendAt).toISOString()} : undefined;
   const outlook = await check({to: [], forecast});
 
   const mixedDates = unmentionedDates(draft.text, {columns, rows});
-  return {draft, messages, ready, newChats, mixedDates, endsAt: outlook.ends_at, keywords: outlook.opt_out_keywords};
+  return {draft, messages, ready, writtenBefore, newChats, mixedDates, endsAt: outlook.ends_at, keywords: outlook.opt_out_keywords};
 }
 
-/** earlierStates returns the states of the batch's items for the same day, by number. @param {string} cliente @param {Draft} draft */
-async function earlierStates(cliente, {tag, sendAt}) {
-  /** @type {Map<string | null, string>} */
-  const states = new Map();
+/** @typedef {Map<string | null, import("#api").OutboxItem[]>} ItemsByNumber */
+
+/** earlierItems returns the batch's items for the same day. @param {string} cliente @param {Draft} draft */
+async function earlierItems(cliente, {tag, sendAt}) {
+  /** @type {ItemsByNumber} */
+  const items = new Map();
   let cursor = "";
   do {
     /** @type {import("#api").OutboxItemList} */
     const page = await request("GET", "outbox", {cliente, query: {tag, cursor, limit: 200}});
     for (const item of page.items) {
-      if (isSameDay(item.send_at, sendAt)) states.set(item.to, item.state);
+      if (isSameDay(item.send_at, sendAt)) items.set(item.to, [...items.get(item.to) ?? [], item]);
     }
     cursor = page.next_cursor ?? "";
   } while (cursor);
-  return states;
+  return items;
 }
 
 /**
  * markExclusions sets the status of the messages that must be left out. It finds repeats itself, because the node sees only one
  * request's numbers, and doesn't know which rows lack a value.
- * @param {Message[]} messages @param {Map<string | null, string>} earlier @param {boolean} allowSeveral
+ * @param {Message[]} messages @param {ItemsByNumber} earlier @param {boolean} allowSeveral
  */
 function markExclusions(messages, earlier, allowSeveral) {
   const seen = new Set();
@@ -77,10 +81,14 @@ function markExclusions(messages, earlier, allowSeveral) {
     if (seen.has(identity)) return "repeated";
     seen.add(identity);
 
+    const items = earlier.get(check.number) ?? [];
+    const live = items.filter(item => !["canceled", "failed", "expired"].includes(item.state));
+    if (live.some(item => item.content?.text === text)) return "present";
+
     // A sent item has no text to compare, so with several messages per number, only the idempotency key can tell them apart.
-    const state = earlier.get(check.number);
-    if (!state || allowSeveral) return "ok";
-    return ["canceled", "failed", "expired"].includes(state) ? "dropped" : "present";
+    if (items.length === 0 || allowSeveral) return "ok";
+    if (live.length === 0) return "dropped";
+    return live.every(item => item.content?.text) ? "changed" : "sent";
   }
 
   for (const message of messages) message.status = statusOf(message);

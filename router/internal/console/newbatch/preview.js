@@ -25,7 +25,7 @@ export function Preview({cliente, ownNumber, plan, onBack}) {
   async function start() {
     setState("queuing");
     try {
-      rememberCountry(plan.draft.country);
+      rememberCountry(cliente, plan.draft.country);
       await queue(cliente, plan, controller.signal, () => setDone(n => n + 1));
       setState("done");
     } catch (e) {
@@ -36,6 +36,7 @@ export function Preview({cliente, ownNumber, plan, onBack}) {
 
   const total = plan.ready.length;
   const countOf = (/** @type {string} */ status) => plan.messages.filter(message => message.status === status).length;
+  const present = countOf("present") + countOf("sent");
   const leftOut = plan.messages.filter(isLeftOut).length;
   const progress = t("{done} of {total} finished", {done: formatCount(done), total: formatCount(total)});
   const back = html`<${Button} id="batch-back" onClick=${onBack}>${t("Back to the form")}<//>`;
@@ -65,7 +66,7 @@ export function Preview({cliente, ownNumber, plan, onBack}) {
       ${leftOut > 0 && html`<${Notice} tone="warn" title=${t("Rows that get no message: {count}.", {count: formatCount(leftOut)})}>
         ${t("The list below says why.")}
       <//>`}
-      ${countOf("present") > 0 && html`<${Notice} title=${t("Already in this batch: {count}.", {count: formatCount(countOf("present"))})}>
+      ${present > 0 && html`<${Notice} title=${t("Already in this batch: {count}.", {count: formatCount(present)})}>
         ${t("Those messages aren't changed or repeated. To write to these people again, give the batch another name.")}
       <//>`}
       ${actions()}
@@ -74,7 +75,7 @@ export function Preview({cliente, ownNumber, plan, onBack}) {
 }
 
 /** @param {{plan: Plan, ownNumber: string}} props */
-function Outlook({plan: {draft, ready, newChats, mixedDates, endsAt, keywords, otherValues}, ownNumber}) {
+function Outlook({plan: {draft, ready, writtenBefore, newChats, mixedDates, endsAt, keywords, otherValues}, ownNumber}) {
   // A wrong country can give valid numbers of strangers. Two digits tell most countries apart, and the codes 1 and 7 have only one.
   const ownPrefix = `+${ownNumber.match(/[17]|\d\d/)?.[0] ?? ""}`;
   const foreign = ready.filter(({check}) => !check.number?.startsWith(ownPrefix)).length;
@@ -95,6 +96,10 @@ function Outlook({plan: {draft, ready, newChats, mixedDates, endsAt, keywords, o
       <${Notice} tone="warn">${t("The account's limits will probably let some of these messages expire.")}<//>`}
     ${mixedDates && html`<${Notice} tone="warn">
       ${t("The column {name} has several dates, but the text names none. Check that it is right for every row.", {name: mixedDates})}
+    <//>`}
+    ${writtenBefore > 0 && html`<${Notice} tone="warn">
+      ${t("Numbers that already have a message in this batch: {count}. They get this one too, unless its text is the same.",
+        {count: formatCount(writtenBefore)})}
     <//>`}
     ${foreign > 0 && html`<${Notice} tone="warn">
       ${t("Numbers outside this account's country: {count}. Check that you chose the right country.", {count: formatCount(foreign)})}

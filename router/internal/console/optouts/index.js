@@ -20,7 +20,7 @@ export default function OptOuts({me, cliente}) {
   const number = useDebounced(typed.trim());
   const pages = usePages("opt-outs", "opt_outs", {cliente, query: {limit: 50}, every: 10_000});
   const found = useLoad(async signal => {
-    const options = {cliente, query: {default_country: defaultCountry()}, signal};
+    const options = {cliente, query: {default_country: defaultCountry(cliente)}, signal};
     const entry = number && await request("GET", `opt-outs/${encodeURIComponent(number)}`, options).catch(nullOn(400, 404));
     return entry ? [entry] : [];
   }, [cliente, number]);

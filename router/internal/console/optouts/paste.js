@@ -23,7 +23,7 @@ export function PasteDialog({cliente, onAdded, onClose}) {
     let results = [];
     let warning = "";
     for (let i = 0; i < numbers.length; i += numbersPerRequest) {
-      const body = {numbers: numbers.slice(i, i + numbersPerRequest), default_country: defaultCountry()};
+      const body = {numbers: numbers.slice(i, i + numbersPerRequest), default_country: defaultCountry(cliente)};
       const response = await request("POST", "opt-outs", {cliente, body}).finally(onAdded);
       results = results.concat(response.results);
       warning ||= response.warning ?? "";
@@ -55,7 +55,7 @@ export function PasteDialog({cliente, onAdded, onClose}) {
         <textarea name="numbers" required rows=${hasWarnings ? 3 : 8} value=${text}
           onInput=${(/** @type {{currentTarget: HTMLTextAreaElement}} */ e) => setText(e.currentTarget.value)}></textarea>
       <//>
-      <${CountryField} />
+      <${CountryField} cliente=${cliente} />
     <//>
   <//>`;
 }

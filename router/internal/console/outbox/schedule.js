@@ -17,7 +17,7 @@ export function ScheduleDialog({cliente, onAdded, onClose}) {
     if (due && due.getTime() < Date.now() - 60_000) throw new Error(t("That time has passed. Clear it to send the text now."));
     const tag = String(data.get("tag")).trim() || undefined;
     const to = String(data.get("to")).trim();
-    const body = {to, default_country: defaultCountry(), message: data.get("message"), send_at: due?.toISOString(), tag};
+    const body = {to, default_country: defaultCountry(cliente), message: data.get("message"), send_at: due?.toISOString(), tag};
     // Submitting the same text again after an error keeps its key, so that it can't be added twice.
     if (last.current.body !== JSON.stringify(body)) last.current = {body: JSON.stringify(body), key: newIdempotencyKey()};
     const item = await request("POST", "outbox", {cliente, body, headers: {"Idempotency-Key": last.current.key}});
@@ -33,7 +33,7 @@ export function ScheduleDialog({cliente, onAdded, onClose}) {
       <${Field} label=${t("Recipient")} hint=${t("A phone number with its country code, or a group's ID.")}>
         <input name="to" required autocomplete="off" placeholder="+54 9 11 2345 6789" />
       <//>
-      <${CountryField} />
+      <${CountryField} cliente=${cliente} />
       <${Field} label=${t("Message")}><textarea name="message" required rows="4" dir="auto"></textarea><//>
       <${Field} label=${t("Send at")} optional hint=${t("Time zone: {zone}. Leave it empty to send as soon as possible.", {zone})}>
         <input name="send_at" type="datetime-local" max="9999-12-31T23:59" />
