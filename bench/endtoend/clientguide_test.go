@@ -60,6 +60,39 @@ func TestClientGuideExamplesSendOnceOrFail(t *testing.T) {
 	}
 }
 
+func TestClientsNameMistakesInAMessage(t *testing.T) {
+	testbin.Full(t)
+	t.Parallel()
+	url := serveHandler(t, fixedResponse(http.StatusOK, `{"message_id":"A"}`, "X-Ignored-Fields", "image"))
+
+	for language, c := range map[string]struct {
+		build  func(*testing.T, string) []string
+		source string
+	}{
+		"python": {pythonWithClient, `from session_manager import Client
+Client("URL").send({"image": "a"})
+Client("URL").send({"file": {"data": b"a"}})`},
+		"typescript": {typeScriptWithClient, `import { Client } from './session-manager.js'
+await new Client('URL').send({ image: 'a' })
+await new Promise(resolve => setImmediate(resolve))
+await new Client('URL').send({ file: { data: Buffer.from('a') } })`},
+	} {
+		t.Run(language, func(t *testing.T) {
+			t.Parallel()
+			path := filepath.Join(t.TempDir(), "example")
+			if err := os.WriteFile(path, []byte(strings.ReplaceAll(c.source, "URL", url)), 0o600); err != nil {
+				t.Fatal(err)
+			}
+
+			command := c.build(t, path)
+			out, err := exec.CommandContext(testCtx(t), command[0], command[1:]...).CombinedOutput()
+			if err == nil || !strings.Contains(string(out), "ignored these fields: image") || !strings.Contains(string(out), "pass a file as") {
+				t.Errorf("got %v, want a warning about the field and an error about the bytes: %s", err, out)
+			}
+		})
+	}
+}
+
 // writeClientExample saves the guide's program for a language, with the fixture's addresses, and returns its path.
 func (f *fixture) writeClientExample(language, url string) string {
 	page, err := os.ReadFile("../../router/docs/clients.md")
@@ -70,8 +103,13 @@ func (f *fixture) writeClientExample(language, url string) string {
 		source = append(source, block[1]...)
 	}
 
-	addresses := strings.NewReplacer("http://127.0.0.1:3001", url, "5491100000001", f.ana, "51", f.accounts[0].String())
-	path := filepath.Join(f.t.TempDir(), "example")
+	dir := f.t.TempDir()
+	invoice := filepath.Join(dir, "invoice.pdf")
+	f.must(os.WriteFile(invoice, []byte(samplePDF), 0o600))
+
+	addresses := strings.NewReplacer(
+		"http://127.0.0.1:3001", url, "5491100000001", f.ana, "51", f.accounts[0].String(), "invoice.pdf", invoice)
+	path := filepath.Join(dir, "example")
 	f.must(os.WriteFile(path, []byte(addresses.Replace(string(source))), 0o600))
 	return path
 }

@@ -94,8 +94,9 @@ export class Client {
     const hasFile = read === readFile || (body && ('file' in body || 'items' in body))
     const { retrySeconds = 60, timeoutSeconds = hasFile ? fileTimeout : timeout, beforeRetry } = this.#options
 
+    const json = body ? JSON.stringify(body, rejectBytes) : null
     // Following a redirect would give the API key to another server.
-    const request: RequestInit = { method, headers: this.#headers(key), body: body ? JSON.stringify(body) : null, redirect: 'manual' }
+    const request: RequestInit = { method, headers: this.#headers(key), body: json, redirect: 'manual' }
 
     let deadline = 0
     let outcomeUnknown = false
@@ -165,6 +166,15 @@ export function verifyWebhook<Event = WebhookEvent>(
   throw new GatewayError(0, 'INVALID_SIGNATURE', "The signature doesn't match the secret and the raw body")
 }
 
+/** Keeps JSON.stringify from writing a file as a list of numbers. A Buffer has converted itself by now, so this reads the original. */
+function rejectBytes(this: Fields, name: string, value: unknown): unknown {
+  const original = this[name]
+  if (ArrayBuffer.isView(original) || original instanceof ArrayBuffer || original instanceof Blob) {
+    throw new TypeError(`JSON can't hold the bytes in ${name}; pass a file as buffer.toString('base64')`)
+  }
+  return value
+}
+
 function isRepeatable(method: string, path: string): boolean {
   return method !== 'POST' || repeatablePosts.some(route => route.test(path.replace(/\?.*/, '')))
 }
@@ -175,6 +185,9 @@ async function attempt(request: Request, seconds: number): Promise<Reply> {
 
   const reply = { status: response.status, headers: response.headers, content }
   if (!response.ok) throw failure(reply)
+
+  const ignored = response.headers.get('X-Ignored-Fields')
+  if (ignored) process.emitWarning(`session-manager ignored these fields: ${ignored}`)
   return reply
 }
 

@@ -8,12 +8,13 @@ import re
 import ssl
 import time
 import uuid
+import warnings
 from collections.abc import Callable, Mapping
 from contextlib import closing, suppress
 from email.message import Message
 from email.utils import parsedate_to_datetime
 from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection
-from typing import Any, TypeVar
+from typing import Any, NoReturn, TypeVar
 from urllib.parse import quote, urlsplit
 
 Object = dict[str, Any]
@@ -102,7 +103,7 @@ class Client:
         path = "/" + path.removeprefix("/")
         key = None if method == "GET" else key or str(uuid.uuid4())
         headers = self._headers | ({"Idempotency-Key": key, "Content-Type": "application/json"} if key else {})
-        data = None if body is None else json.dumps(body, ensure_ascii=False).encode()
+        data = None if body is None else json.dumps(body, ensure_ascii=False, default=_reject_value).encode()
         timeout = self._timeout_seconds or (_FILE_TIMEOUT if body and ("file" in body or "items" in body) else _TIMEOUT)
 
         deadline = 0.0
@@ -146,6 +147,8 @@ class Client:
 
         if response.status >= 300:
             raise _failure(response, content)
+        if ignored := response.getheader("X-Ignored-Fields"):
+            warnings.warn(f"session-manager ignored these fields: {ignored}", stacklevel=4)
         return response, content
 
 
@@ -168,6 +171,12 @@ def verify_webhook(body: bytes, headers: Mapping[str, str] | Message, secret: st
             if key and any(hmac.compare_digest(signature, expected) for signature in signatures):
                 return dict(json.loads(body))
     raise GatewayError(0, "INVALID_SIGNATURE", "The signature doesn't match the secret and the raw body")
+
+
+def _reject_value(value: object) -> NoReturn:
+    # Bytes may or may not be base64 already, so encoding them could damage a file.
+    advice = "; pass a file as base64.b64encode(content).decode()" if isinstance(value, bytes | bytearray) else ""
+    raise TypeError(f"JSON can't hold {type(value).__name__}{advice}")
 
 
 def _is_repeatable(method: str, path: str) -> bool:
