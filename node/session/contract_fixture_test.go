@@ -27,7 +27,7 @@ import (
 // stepTimeout limits the wait for one step. It must be well below the 75 s after which whatsmeow gives up on a query.
 const stepTimeout = 20 * time.Second
 
-// contract is a whatsmeow client on the real store. It records store calls, events and outgoing stanzas as one list of steps.
+// contract is a whatsmeow client on the real store. It records store calls, events and stanzas as one list of steps.
 type contract struct {
 	*fixture
 	assumption string
@@ -87,7 +87,7 @@ func (c *contract) link() {
 func (c *contract) connect() {
 	c.t.Helper()
 	c.client.Disconnect()
-	c.client = whatsmeow.NewClient(c.device, sentStanzaLog{Logger: waLog.Noop, c: c})
+	c.client = whatsmeow.NewClient(c.device, stanzaRecorder{Logger: waLog.Noop, c: c})
 	c.client.SetPreLoginHTTPClient(c.engine.node.HTTP)
 	c.client.SetWebsocketHTTPClient(c.engine.node.HTTP)
 	c.client.SetMediaHTTPClient(c.engine.node.HTTP)
@@ -261,17 +261,17 @@ func (c *contract) expectNone(unwanted ...string) {
 // withError ends the step of a stanza that rejects another.
 const withError = " with an error"
 
-// sentStanzaLog records outgoing stanzas. whatsmeow logs them on the sending goroutine, so their order among the store calls is exact.
-type sentStanzaLog struct {
+// stanzaRecorder records stanzas. whatsmeow logs outgoing ones on the sending goroutine, so their order among the store calls is exact.
+type stanzaRecorder struct {
 	waLog.Logger
 	c      *contract
 	module string
 }
 
-func (l sentStanzaLog) Sub(module string) waLog.Logger { return sentStanzaLog{l.Logger, l.c, module} }
+func (l stanzaRecorder) Sub(module string) waLog.Logger { return stanzaRecorder{l.Logger, l.c, module} }
 
-func (l sentStanzaLog) Debugf(_ string, args ...any) {
-	if l.module != "Send" || len(args) != 1 {
+func (l stanzaRecorder) Debugf(_ string, args ...any) {
+	if l.module != "Send" && l.module != "Recv" || len(args) != 1 {
 		return
 	}
 	n, ok := args[0].(*waBinary.Node)
@@ -280,6 +280,11 @@ func (l sentStanzaLog) Debugf(_ string, args ...any) {
 	}
 
 	step := fmt.Sprintf("<%s> %v", n.Tag, n.Attrs["id"])
+	if l.module == "Recv" {
+		_ = l.c.record("incoming " + step)
+		return
+	}
+
 	if children := n.GetChildren(); n.Tag == "iq" && len(children) > 0 {
 		step = "<iq> " + children[0].Tag
 	}

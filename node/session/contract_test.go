@@ -36,6 +36,11 @@ func TestWhatsmeowContract(t *testing.T) {
 		group, err := types.ParseJID(name)
 		c.must(err)
 
+		// whatsmeow caches the members in the notice about the new group, which has their LIDs.
+		c.await("JoinedGroup")
+		_, err = c.client.GetGroupInfo(c.t.Context(), group)
+		c.succeed("reading the group", err)
+
 		c.succeed("the send", c.send(group, "SENT"))
 		for _, identity := range []string{"send: IsTrustedIdentity", "send: PutIdentity"} {
 			c.expectOnly("send: MigratePNToLID", "send: GetManySessions", identity, "send: PutManySessions", "<message> SENT")
@@ -77,6 +82,11 @@ func TestWhatsmeowContract(t *testing.T) {
 		c.connect()
 		c.await("<receipt> " + id)
 		c.expect("Message refused", "<receipt> "+id)
+	})
+
+	assume("stanza is logged as a node before it is handled", "node/session/internal/conn/stanzalog.go", func(c *contract) {
+		id := c.receive("first")
+		c.expect("incoming <message> "+id, "Message first")
 	})
 
 	assume("enc without a type is skipped and acknowledged", "node/session/internal/conn/discard.go", func(c *contract) {
