@@ -106,6 +106,6 @@ export default {
   "Empty|cell": "Vacía",
   "Hidden rows, which get no message: {count}.": "Filas ocultas, que no reciben mensaje: {count}.",
   "Rows not selected": "Filas no elegidas",
-  "The cell must have one number with its area code, and no words. Check the country too.":
+  "The cell needs one number with its area code, and no words. Check the country too.":
     "La celda debe tener un solo número con su código de área, sin palabras. Revisa también el país.",
 };

@@ -16,7 +16,7 @@ const statuses = {
   changed: {label: t("Queued with another text"), hint: t("To send this one too, give the batch another name.")},
   dropped: {label: t("Canceled or failed earlier"), hint: t("To send it again, give the batch another name.")},
   no_number: {label: t("No number|row")},
-  invalid: {label: t("Invalid number|row"), hint: t("The cell must have one number with its area code, and no words. Check the country too.")},
+  invalid: {label: t("Invalid number|row"), hint: t("The cell needs one number with its area code, and no words. Check the country too.")},
   incomplete: {label: t("Incomplete number"), hint: t("The area code or some digits are missing.")},
   rounded: {label: t("Rounded number"), hint: t("The spreadsheet dropped digits. Type the number again as text, or choose an xlsx file.")},
   ambiguous: {label: t("Unclear country"), hint: t("Write the number with + and its country code.")},
