@@ -127,6 +127,34 @@ func TestLogoutAndPairingClearTheRestriction(t *testing.T) {
 	})
 }
 
+// whatsmeow saves a device from background goroutines, which can outlast its connection.
+func TestLateSaveDoesNotBringBackAnUnlinkedDevice(t *testing.T) {
+	t.Parallel()
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		ctx := storetest.Context(t)
+		s := storetest.Open(t, url, "n1")
+		a, former, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
+
+		storetest.Must(t, errors.Join(a.Purge.Unlink(ctx, account.Restriction{}), former.Save(ctx)))
+		next, err := a.Container.Device(ctx)
+		if err != nil || next.ID != nil {
+			t.Fatalf("after a logout, got the error %v and the device %v", err, next)
+		}
+
+		storetest.PairAs(t, next, "5491100000002")
+		next.PushName = "Shop"
+		storetest.Must(t, errors.Join(next.Save(ctx), former.Save(ctx)))
+		if got, err := a.Container.Device(ctx); err != nil || *got.ID != *next.ID || got.PushName != "Shop" {
+			t.Fatalf("after another link, got the error %v and the device %v", err, got)
+		}
+
+		storetest.Must(t, errors.Join(a.Purge.Unlink(ctx, account.Restriction{Code: 406, Reason: "406: banned"}), next.Save(ctx)))
+		if _, err := a.Container.Device(ctx); !errors.As(err, new(*account.RestrictedError)) {
+			t.Errorf("after a ban, got the error %v, want the restriction", err)
+		}
+	})
+}
+
 // Release 5496dd9 pairs an account without checking its restriction. The new device must not count as banned or logged
 // out.
 func TestDevicePairedByAnOldReleaseIsNotRestricted(t *testing.T) {

@@ -83,41 +83,20 @@ func (c *Container) Collections() *Collections { return &c.collections }
 
 // PutDevice saves the device. When it is first saved, after pairing, PutDevice also assigns it to the account.
 func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error {
-	if device.ID == nil {
+	switch {
+	case device.ID == nil:
 		return sqlstore.ErrDeviceIDMustBeSet
-	}
-	first := !device.Initialized
-	if first && c.deleting.Load() { // the phone scanned the code a moment too late
+	case device.Initialized:
+		return c.updateDevice(ctx, device)
+	case c.deleting.Load(): // the phone scanned the code a moment too late
 		return account.ErrDeleted
 	}
 
 	var questions []byte
-	err := transactSealing(ctx, c.guard, func(ctx context.Context, w seal.Write) error {
-		args, err := deviceArgs(w, device)
-		if err != nil {
+	err := transactSealing(ctx, c.guard, func(ctx context.Context, w seal.Write) (err error) {
+		if err := c.insertDevice(ctx, w, device); err != nil {
 			return err
 		}
-		if first {
-			if err := c.deleteFormerDevice(ctx, *device.ID); err != nil {
-				return err
-			}
-			if err := DeleteChatState(ctx, c.guard.DB, c.guard.Hold.Cliente()); err != nil {
-				return err
-			}
-		}
-		if _, err := c.guard.DB.Exec(ctx, putDeviceSQL, args...); err != nil {
-			return err
-		}
-		// The row may have been deleted since the raise: see purge.Eraser.DeleteUnpaired. Pairing an account whose
-		// deletion hasn't finished cancels that deletion.
-		_, err = c.guard.DB.Exec(ctx, `INSERT INTO clientes (cliente, jid, created_at, paired) VALUES ($1, $2, $3, true)
-			ON CONFLICT (cliente) DO UPDATE SET jid = excluded.jid, paired = true, restriction = 0,
-				desired = CASE WHEN $4 AND clientes.desired = 'deleted' THEN 'running' ELSE clientes.desired END`,
-			int64(c.guard.Hold.Cliente()), device.ID.String(), database.Micros(time.Now()), first)
-		if err != nil || !first {
-			return err
-		}
-
 		if err := c.history.beginGap(ctx); err != nil {
 			return err
 		}
@@ -127,13 +106,50 @@ func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error
 		questions, err = c.parts.Questions.Read(ctx) // a missed message may answer one
 		return err
 	})
-	if first {
-		// Like whatsmeow, install the stores even if the save has failed. Later saves must not, because other goroutines read the fields.
-		c.install(device, true)
-		c.parts.Timers.clear()
-		err = cmp.Or(err, c.parts.Questions.Restore(questions))
+
+	// Like whatsmeow, install the stores even if the save has failed. Later saves must not, because other goroutines read the fields.
+	c.install(device, true)
+	c.parts.Timers.clear()
+	return cmp.Or(err, c.parts.Questions.Restore(questions))
+}
+
+// insertDevice stores a newly linked device in place of the account's former one. ctx must belong to a fenced transaction.
+func (c *Container) insertDevice(ctx context.Context, w seal.Write, device *wastore.Device) error {
+	args, err := deviceArgs(w, device)
+	if err != nil {
+		return err
 	}
+
+	if err := c.deleteFormerDevice(ctx, *device.ID); err != nil {
+		return err
+	}
+	if err := DeleteChatState(ctx, c.guard.DB, c.guard.Hold.Cliente()); err != nil {
+		return err
+	}
+	if _, err := c.guard.DB.Exec(ctx, putDeviceSQL, args...); err != nil {
+		return err
+	}
+
+	// The row may have been deleted since the raise: see purge.Eraser.DeleteUnpaired. Pairing an account whose
+	// deletion hasn't finished cancels that deletion.
+	_, err = c.guard.DB.Exec(ctx, `INSERT INTO clientes (cliente, jid, created_at, paired) VALUES ($1, $2, $3, true)
+		ON CONFLICT (cliente) DO UPDATE SET jid = excluded.jid, paired = true, restriction = 0,
+			desired = CASE WHEN clientes.desired = 'deleted' THEN 'running' ELSE clientes.desired END`,
+		int64(c.guard.Hold.Cliente()), device.ID.String(), database.Micros(time.Now()))
 	return err
+}
+
+// updateDevice saves the fields that can change after pairing. whatsmeow's goroutines may save a device after its logout or ban, so this
+// does nothing unless the account still has the device.
+func (c *Container) updateDevice(ctx context.Context, d *wastore.Device) error {
+	return c.guard.Transact(ctx, func(ctx context.Context) error {
+		_, err := c.guard.DB.Exec(ctx, `UPDATE whatsmeow_device
+			SET lid = $3, platform = $4, business_name = $5, push_name = $6, lid_migration_ts = $7, companion_meta_nonce = $8
+			WHERE jid = $2 AND jid = (SELECT jid FROM clientes WHERE cliente = $1)`,
+			int64(c.guard.Hold.Cliente()), d.ID.String(), d.LID, d.Platform, d.BusinessName, d.PushName, d.LIDMigrationTimestamp,
+			d.CompanionMetaNonce)
+		return err
+	})
 }
 
 // deviceArgs returns the arguments of put_device.sql.
