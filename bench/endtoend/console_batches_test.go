@@ -159,7 +159,7 @@ func TestInboxSchedulesAFileAndCountsUnreadMessages(t *testing.T) {
 	}
 	b.run(chromedp.Click("#messages .inbox-cancel"))
 	b.clickButton("dialog", "Cancel message")
-	b.run(chromedp.WaitNotPresent("#messages .queued"), chromedp.SendKeys("#reply", "Half a sentence"))
+	b.run(chromedp.WaitNotPresent("dialog"), chromedp.WaitNotPresent("#messages .queued"), chromedp.SendKeys("#reply", "Half a sentence"))
 
 	b.open("#/accounts/" + f.c.String() + "/inbox")
 	b.waitText("chats", "Half a sentence")

@@ -55,7 +55,7 @@ func TestConsoleShowsAFailingWebhookAndADeadNode(t *testing.T) {
 	b.waitNoText("attention", "token=hidden")
 
 	b.run(chromedp.Click(`#attention a[href="#/cluster"]`))
-	b.waitText("health", "Other nodes take over its accounts within seconds")
+	b.waitText("health", "it ran no linked accounts")
 	b.confirmNodeAction(dead, "Dismiss")
 	b.waitText("health", "The cluster is healthy")
 }
