@@ -93,10 +93,31 @@ func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error
 	}
 
 	var questions []byte
-	err := transactSealing(ctx, c.guard, func(ctx context.Context, w seal.Write) (err error) {
-		if err := c.insertDevice(ctx, w, device); err != nil {
+	err := transactSealing(ctx, c.guard, func(ctx context.Context, w seal.Write) error {
+		args, err := deviceArgs(w, device)
+		if err != nil {
 			return err
 		}
+		if err := c.deleteFormerDevice(ctx, *device.ID); err != nil {
+			return err
+		}
+		if err := DeleteChatState(ctx, c.guard.DB, c.guard.Hold.Cliente()); err != nil {
+			return err
+		}
+		if _, err := c.guard.DB.Exec(ctx, putDeviceSQL, args...); err != nil {
+			return err
+		}
+
+		// The row may have been deleted since the raise: see purge.Eraser.DeleteUnpaired. Pairing an account whose
+		// deletion hasn't finished cancels that deletion.
+		_, err = c.guard.DB.Exec(ctx, `INSERT INTO clientes (cliente, jid, created_at, paired) VALUES ($1, $2, $3, true)
+			ON CONFLICT (cliente) DO UPDATE SET jid = excluded.jid, paired = true, restriction = 0,
+				desired = CASE WHEN clientes.desired = 'deleted' THEN 'running' ELSE clientes.desired END`,
+			int64(c.guard.Hold.Cliente()), device.ID.String(), database.Micros(time.Now()))
+		if err != nil {
+			return err
+		}
+
 		if err := c.history.beginGap(ctx); err != nil {
 			return err
 		}
@@ -111,32 +132,6 @@ func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error
 	c.install(device, true)
 	c.parts.Timers.clear()
 	return cmp.Or(err, c.parts.Questions.Restore(questions))
-}
-
-// insertDevice stores a newly linked device in place of the account's former one. ctx must belong to a fenced transaction.
-func (c *Container) insertDevice(ctx context.Context, w seal.Write, device *wastore.Device) error {
-	args, err := deviceArgs(w, device)
-	if err != nil {
-		return err
-	}
-
-	if err := c.deleteFormerDevice(ctx, *device.ID); err != nil {
-		return err
-	}
-	if err := DeleteChatState(ctx, c.guard.DB, c.guard.Hold.Cliente()); err != nil {
-		return err
-	}
-	if _, err := c.guard.DB.Exec(ctx, putDeviceSQL, args...); err != nil {
-		return err
-	}
-
-	// The row may have been deleted since the raise: see purge.Eraser.DeleteUnpaired. Pairing an account whose
-	// deletion hasn't finished cancels that deletion.
-	_, err = c.guard.DB.Exec(ctx, `INSERT INTO clientes (cliente, jid, created_at, paired) VALUES ($1, $2, $3, true)
-		ON CONFLICT (cliente) DO UPDATE SET jid = excluded.jid, paired = true, restriction = 0,
-			desired = CASE WHEN clientes.desired = 'deleted' THEN 'running' ELSE clientes.desired END`,
-		int64(c.guard.Hold.Cliente()), device.ID.String(), database.Micros(time.Now()))
-	return err
 }
 
 // updateDevice saves the fields that can change after pairing. whatsmeow's goroutines may save a device after its logout or ban, so this
