@@ -110,6 +110,7 @@ func (n *effectsNode) run(route string, s sample) (resp response, effects string
 		body, _ = json.Marshal(s["body"])
 	}
 
+	n.admin.Wait() // a late entry of an earlier request would change GET /audit
 	resp = n.do(route+"?"+query.Encode(), string(body))
 	effects = fmt.Sprintln(resp.code, resp.header.Get("X-Ignored-Fields"), n.takeEffects())
 	if strings.HasPrefix(route, "GET") {
