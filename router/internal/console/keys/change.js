@@ -18,12 +18,14 @@ export function EditKey({of: key, onChanged, onClose}) {
   /** @param {FormData} data */
   async function save(data) {
     const access = accessOf(data);
-    const losses = await lossesOf(name, access);
+    const chosen = String(data.get("default"));
+    const isUntouched = chosen === initialDefault;
+
+    const losses = await lossesOf(name, {...access, untouchedDefault: isUntouched ? chosen : ""});
     if (losses && !await confirm({title: t("Reduce the access of {name}?", {name}), action: t("Reduce access"), text: losses})) return;
 
     // An untouched default is left to the node, which removes it together with its account.
-    const chosen = String(data.get("default"));
-    await request("PATCH", pathOf(name), {body: {...access, default_cliente_id: chosen === initialDefault ? undefined : chosen || null}});
+    await request("PATCH", pathOf(name), {body: {...access, default_cliente_id: isUntouched ? undefined : chosen || null}});
     toast(t("Saved {name}", {name}));
     onChanged();
     onClose();

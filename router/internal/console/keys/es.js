@@ -72,6 +72,9 @@ export default {
   "Requests with this key will fail immediately. Its webhooks keep running. You can't undo this.":
     "Las solicitudes con esta clave fallarán de inmediato. Sus webhooks siguen funcionando. No se puede deshacer.",
   "Requests without X-Cliente-Id use this account.": "Las solicitudes sin X-Cliente-Id usan esta cuenta.",
+  "Requests without X-Cliente-Id will no longer use account {from}.": "Las solicitudes sin X-Cliente-Id dejarán de usar la cuenta {from}.",
+  "Requests without X-Cliente-Id will use account {to} instead of {from}.":
+    "Las solicitudes sin X-Cliente-Id usarán la cuenta {to} en lugar de la {from}.",
   "Revoke key": "Revocar clave",
   "Revoke {name}?": "¿Revocar {name}?",
   "Revoked {name}": "Se revocó {name}",
