@@ -166,6 +166,8 @@ func (o *fakeOutbox) cancel(want func(*account.OutboxItem) bool) (canceled int, 
 	return canceled, o.writeErr
 }
 
+func (*fakeOutbox) Phone(context.Context, ownership.Cliente) (string, error) { return "", nil }
+
 func (o *fakeOutbox) Wake(_ context.Context, c ownership.Cliente) error {
 	o.with(func() { o.woken = append(o.woken, c) })
 	return nil

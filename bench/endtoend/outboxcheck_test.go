@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"session-manager/bench/testkit/cluster"
 )
 
 func TestOutboxCheckGivesVerdicts(t *testing.T) {
@@ -29,6 +31,23 @@ func TestOutboxCheckGivesVerdicts(t *testing.T) {
 			t.Errorf("got %s, want %s", response, want)
 		}
 	})
+}
+
+// The console reads national numbers by this country, also for a batch that is queued while the account is stopped.
+func TestOutboxCheckNamesTheCountryOfAStoppedAccount(t *testing.T) {
+	t.Parallel()
+	f := startCluster(t, 1, cluster.Options{Nodes: 1}).withOutbox()
+	f.call("POST", "/session/stop", nil, 200, nil)
+	f.restartWith(f.Nodes()) // leaves the account without an owner
+
+	if got := f.call("POST", "/outbox/check", object{"to": []string{}}, 200, nil); !strings.Contains(got, `"account_country":"AR"`) {
+		t.Errorf("got %s, want the country AR", got)
+	}
+
+	f.c++
+	if got := f.call("POST", "/outbox/check", object{"to": []string{}}, 200, nil); strings.Contains(got, "account_country") {
+		t.Errorf("got %s, want no country for an unknown account", got)
+	}
 }
 
 func TestOutboxCheckForecastsTheEnd(t *testing.T) {

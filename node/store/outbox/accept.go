@@ -185,6 +185,15 @@ func newItem(q lockedQueue, r *account.OutboxRequest) (account.OutboxItem, error
 	return item, nil
 }
 
+// Phone returns the number that an account is or was last linked to, or "" if there is none.
+func (s *Store) Phone(ctx context.Context, c ownership.Cliente) (string, error) {
+	phone, _, err := s.readAccount(ctx, c)
+	if errors.Is(err, rejection{account.ErrNoAccount}) {
+		return "", nil
+	}
+	return phone, err
+}
+
 // readAccount returns the number that an account is or was last linked to, or "" if there is none, and whether it is suspended.
 func (s *Store) readAccount(ctx context.Context, c ownership.Cliente) (phone string, isSuspended bool, err error) {
 	var jid, snapshot sql.NullString

@@ -39,6 +39,8 @@ type Store interface {
 	CancelAll(ctx context.Context, c ownership.Cliente, f account.OutboxFilter) (canceled int, err error)
 	// ChangeBatch fails with ErrNoBatch or ErrBatchExpiresEarly.
 	ChangeBatch(ctx context.Context, c ownership.Cliente, tag string, change account.BatchChange) error
+	// Phone returns the number that an account is or was last linked to, or "".
+	Phone(ctx context.Context, c ownership.Cliente) (string, error)
 	// Wake makes the account's owner look at its items again.
 	Wake(ctx context.Context, c ownership.Cliente) error
 }

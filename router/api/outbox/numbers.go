@@ -60,11 +60,11 @@ func (h *handler) checkNumbers(ctx context.Context, req *call.Request, stores St
 	}
 	body.OptOutKeywords = settings.Rules.OptOutKeywords.List()
 
-	snapshot, err := h.Snapshot(ctx, req.Cliente)
+	phone, err := stores.Outbox.Phone(ctx, req.Cliente)
 	if err != nil {
 		return h.reject(req, err)
 	}
-	body.AccountCountry = numberplan.CountryOf(cmp.Or(snapshot.Phone, snapshot.LastPhone))
+	body.AccountCountry = numberplan.CountryOf(phone)
 
 	if err := addStandings(ctx, req, stores, body.Results); err != nil {
 		return h.reject(req, err)
