@@ -7344,7 +7344,9 @@ components:
         # end: settings
         warning:
           type: string
-          description: Names a keyword that looks like a list, or says that a full import won't be kept. Only an update returns it.
+          description: >-
+            Names a keyword that looks like a list, or says that a full import won't be kept or that the node has no transcription
+            provider. Only an update returns it.
     AccountState:
       type: string
       description: An account's connection state. Only `READY` can send messages.

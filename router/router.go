@@ -88,6 +88,8 @@ type Config struct {
 	Emulator    string // host and port of the emulator whose phones the console controls; usually empty
 	// DefaultCliente is the account for requests without X-Cliente-Id, unless their key implies one. If it is 0, they are rejected.
 	DefaultCliente ownership.Cliente
+	// HasTranscriber reports whether the sessions have a transcription provider.
+	HasTranscriber bool
 	// MaxReconnections is the value of max_reconnection_attempts in responses.
 	MaxReconnections int
 	// Person converts a phone number or JID from a path to a person's JID, or returns account.ErrInvalidRecipient.

@@ -56,6 +56,7 @@ func (r *Router) newHandlers() {
 		Guard: cfg.Guard, Log: cfg.Log, Sessions: cfg.Sessions, Sends: r.sends, ChatLog: r.chats,
 		Exists: cfg.Operator.Known, IsOwned: r.isOwned, Person: cfg.Person, Chat: cfg.Chat, Forward: r.route, WakeOutbox: r.wakeOutbox,
 		Converters:     cfg.Converters,
+		HasTranscriber: cfg.HasTranscriber,
 		BotPauses:      func() api.BotPauseStore { return cfg.Stores().BotPauses },
 		Retention:      func() time.Duration { return cfg.Stores().Retention },
 		Keys:           cfg.Keys,

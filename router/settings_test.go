@@ -60,6 +60,18 @@ func TestTenantProxiesMustBePublic(t *testing.T) {
 	}
 }
 
+func TestTranscriptionWarnsWithoutAProvider(t *testing.T) {
+	t.Parallel()
+	r := start(t, newFixture(), nil)
+
+	for value, wantWarning := range map[string]bool{"auto": true, "off": false} {
+		got := fetch(t, "PATCH", "http://"+r.public+"/session/settings", `{"transcription":"`+value+`"}`, cliente)
+		if got.code != 200 || strings.Contains(got.body, "--transcribe-url") != wantWarning {
+			t.Errorf("%s: got %d %s", value, got.code, got.body)
+		}
+	}
+}
+
 // If settings are stored but the owner hasn't applied them, the request fails and is still audited.
 func TestSettingsStoredButNotApplied(t *testing.T) {
 	t.Parallel()

@@ -63,7 +63,9 @@ func TestTranscripts(t *testing.T) {
 	get(note, 409, "TRANSCRIPTION_OFF", 0)
 	f.want(200, "POST", "/mcp", getFile, `"type":"audio"`)
 
-	f.asOperator("PATCH", "/session/settings", object{"transcription": "auto"})
+	if got := f.asOperator("PATCH", "/session/settings", object{"transcription": "auto"}); strings.Contains(got, "warning") {
+		t.Errorf("got %s, want no warning", got)
+	}
 	provider.isDown.Store(true)
 	f.want(200, "POST", "/mcp", getFile, `"type":"audio"`, "TRANSCRIPTION_FAILED")
 	get(note, 424, "TRANSCRIPTION_FAILED", 4)

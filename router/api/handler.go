@@ -37,7 +37,8 @@ type Handler struct {
 	Guard            netguard.Guard // addresses that a tenant's proxy may have
 	Log              *slog.Logger
 
-	Converters convert.Programs // never run here; the type auto depends on which are installed
+	Converters     convert.Programs // never run here; the type auto depends on which are installed
+	HasTranscriber bool             // whether this node has a transcription provider
 
 	Sessions func() Sessions
 	Settings func() SettingsStore

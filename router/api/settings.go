@@ -46,7 +46,7 @@ func (h *Handler) ReadSettings(ctx context.Context, req *call.Request, s account
 // Settings builds the response with an account's settings. The proxy password is masked.
 func Settings(set account.Settings) call.Response { return settingsWithWarning(set, "") }
 
-// changedSettings is like Settings, and warns of a keyword that is probably a mistake, and of a full import that won't be kept.
+// changedSettings is like Settings, and warns of settings that probably won't have the intended effect.
 func (h *Handler) changedSettings(set account.Settings) call.Response {
 	var warnings []string
 	if warning := cmp.Or(set.Rules.OptOutKeywords.Warning(), set.Rules.OptInKeywords.Warning()); warning != "" {
@@ -59,6 +59,9 @@ func (h *Handler) changedSettings(set account.Settings) call.Response {
 		}
 		warnings = append(warnings, fmt.Sprintf("imported messages are deleted %.0fh after the import, and the phone sends them only once. %s",
 			set.Plan.Retention(h.Retention()).Hours(), advice))
+	}
+	if set.Transcribes() && !h.HasTranscriber {
+		warnings = append(warnings, "this node has no transcription provider. To get transcripts, start the nodes with --transcribe-url")
 	}
 	return settingsWithWarning(set, strings.Join(warnings, "; "))
 }

@@ -118,6 +118,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		Spool:            mediaSpool,
 		FileGuard:        o.addressGuard(o.Media.AllowPrivate),
 		Converters:       o.Media.Converters,
+		HasTranscriber:   o.Media.Transcribe.URL != "",
 		PublicURL:        o.PublicURL,
 		OAuthCallbacks:   o.OAuthCallbacks,
 		Emulator:         o.ConsoleEmulator,
