@@ -202,7 +202,7 @@ func (s *appState) checkOldRecords(c *collection, mutations []*mutation, changed
 // snapshot returns an encoded snapshot and its version, which is 0 if there is none. Like WhatsApp's, a snapshot lags behind: it omits the
 // last patch. A faulty snapshot is current, so that every collection with a record has one.
 func (s *appState) snapshot(c *collection, faults server.AppStateFaults) (encoded []byte, version uint64, err error) {
-	if c == nil || c.version == 0 {
+	if c.version == 0 {
 		return nil, 0, nil
 	}
 	version, hash, records := c.version, c.hash, maps.Clone(c.records)

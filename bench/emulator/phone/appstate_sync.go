@@ -137,7 +137,7 @@ func (p *Phone) Snapshot(name string) (version int, ref []byte, err error) {
 		return 0, nil, nil
 	}
 	faults := p.server.AppStateFaultsOf(p.self, name)
-	all, snapVersion, err := p.state.snapshot(p.state.collections[appstate.WAPatchName(name)], faults)
+	all, snapVersion, err := p.state.snapshot(p.catchUpLocked(appstate.WAPatchName(name)), faults)
 	p.mu.Unlock()
 	if err != nil || snapVersion == 0 {
 		return 0, nil, err
