@@ -22,8 +22,11 @@ func TestAlertsUseExistingMetrics(t *testing.T) {
 	cert, key, trusted := filepath.Join(t.TempDir(), "cert"), filepath.Join(t.TempDir(), "key"), freeAddress(t)
 	ca.New(t).Issue(cert, key, time.Hour)
 	startNode(t, "--tls-cert-file", cert, "--tls-key-file", key, "--trusted-listen", trusted)
-	testwait.Eventually(t, "the metrics of a ready node", func() bool { return hasSeries(t, trusted, `session_manager_ready 1$`) })
-
+	var metrics string
+	testwait.Eventually(t, "the metrics of a ready node", func() bool {
+		metrics = getBody(t, "http://"+trusted+"/metrics")
+		return strings.Contains(metrics, "\nsession_manager_ready 1\n")
+	})
 	wanted := regexp.MustCompile(`(session_manager_\w+)(?:{(\w+)=~?"(.+?)"})?`).FindAllStringSubmatch(string(rules), -1)
 	if len(wanted) == 0 {
 		t.Error("the rules use no metrics")
@@ -34,17 +37,13 @@ func TestAlertsUseExistingMetrics(t *testing.T) {
 		}
 		name, label, values := m[1], m[2], m[3]
 		for value := range strings.SplitSeq(values, "|") {
-			series := name + `[ {]`
+			series := `(?m)^` + name + `[ {]`
 			if label != "" {
-				series = name + `{.*\b` + label + `="` + value + `"`
+				series = `(?m)^` + name + `{.*\b` + label + `="` + value + `"`
 			}
-			// Background jobs create their series when they start, which can be just after the node is ready.
-			testwait.Eventually(t, "the series "+series, func() bool { return hasSeries(t, trusted, series) })
+			if !regexp.MustCompile(series).MatchString(metrics) {
+				t.Errorf("%s: /metrics has no such series", series)
+			}
 		}
 	}
-}
-
-// hasSeries reports whether a line of a node's metrics starts with a pattern.
-func hasSeries(t *testing.T, address, pattern string) bool {
-	return regexp.MustCompile(`(?m)^` + pattern).MatchString(getBody(t, "http://"+address+"/metrics"))
 }

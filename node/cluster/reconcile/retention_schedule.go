@@ -25,12 +25,14 @@ type job struct {
 	inPass bool
 }
 
+// InitMetrics creates the series of each table. Call it before the node is ready, because an alert on a missing series never fires.
+func (r *Retention) InitMetrics() { r.reportDelays(r.jobs()) }
+
 // Run cleans until ctx ends. Jobs take their steps in turn, so that a backlog or a failure in one table doesn't hold up the others.
 func (r *Retention) Run(ctx context.Context) {
 	tick := time.NewTicker(cleanInterval)
 	defer tick.Stop()
 	jobs := r.jobs()
-	r.reportDelays(jobs)        // so that the series exist from the start
 	var queue []*job            // the jobs that wait for their next step
 	var paused <-chan time.Time // fires when the next step may start; nil until the next tick if there is none
 	for {

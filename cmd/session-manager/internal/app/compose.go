@@ -149,6 +149,7 @@ func (a *app) buildPlacement() {
 		Log: o.Log, Metrics: moves,
 		Owned: func(c ownership.Cliente) bool { _, ok := a.view.Owner(c); return ok },
 	}
+	a.retention.InitMetrics()
 	a.offline = newOfflineCounter(a.registry, a.notReadyAccounts, func() bool {
 		node, ok := a.placement.Home(0)
 		return ok && node == o.Name && a.keeper.Accepting()
