@@ -3,7 +3,6 @@ package emulator
 import (
 	"reflect"
 	"testing"
-	"time"
 
 	"go.mau.fi/whatsmeow/appstate"
 	"go.mau.fi/whatsmeow/proto/waSyncAction"
@@ -13,6 +12,7 @@ import (
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/emulator/stanza"
+	"session-manager/node/lib/testwait"
 )
 
 // appStateFixture is a device of Ana's phone that has the app state key and has fetched all collections.
@@ -42,13 +42,10 @@ func (f *appStateFixture) waitForSharedKey(event any) {
 		return
 	}
 
-	for {
+	testwait.Eventually(f.t, "the device to store the key", func() bool {
 		id, err := f.Store.AppStateKeys.GetLatestAppStateSyncKeyID(f.t.Context())
-		if id != nil || err != nil { // fails once the test has ended
-			return
-		}
-		time.Sleep(time.Millisecond)
-	}
+		return id != nil || err != nil // the query fails once the test has ended
+	})
 }
 
 func (f *appStateFixture) must(err error) {
