@@ -208,6 +208,7 @@ func TestConsoleEditsEverySetting(t *testing.T) {
 	b.run(chromedp.SetValue("#opt_out_keywords", "STOP\n\n no, thanks "), chromedp.SetValue("#opt_in_keywords", "START"),
 		chromedp.SetValue("#opt_out_reply", "Goodbye."), chromedp.Click("#reply_after_opt_out"))
 	save("opt-outs")
+	b.waitText("settings-warning", "is one phrase")
 
 	f.must(json.Unmarshal([]byte(`{"label": "Shop", "device_name": "Changed elsewhere", "proxy": "socks5://ana:xxxxx@proxy.invalid:1080",
 		"history": "recent", "mark_read": true, "reject_calls": true, "reject_calls_text": "Please write.", "send_pace_ms": 1001,
@@ -227,4 +228,8 @@ func TestConsoleEditsEverySetting(t *testing.T) {
 	if response := f.mustDo(n, "GET", "/session/settings", c, nil, 200, nil); !strings.Contains(response, `"sending_hours":null`) {
 		t.Errorf("the sending hours remain after they were turned off: %s", response)
 	}
+
+	b.run(chromedp.SetValue("#opt_out_keywords", "STOP"))
+	save("opt-outs")
+	b.run(chromedp.WaitNotPresent("#settings-warning"))
 }

@@ -3,25 +3,36 @@ import {request} from "../lib/api.js";
 import {useGet} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useLayoutEffect, useRef, useState} from "../lib/preact.js";
-import {Async, Card, Form, toast} from "../lib/ui.js";
+import {Async, Card, Form, Notice, toast} from "../lib/ui.js";
 import {sections} from "./sections.js";
 
 /** @typedef {import("./sections.js").Settings} Settings */
 
 /** @param {TabProps} props */
 export default function SettingsTab({cliente, refresh}) {
+  // The node's warning covers all settings, so only the latest one is shown, in the section that was saved.
+  const [warning, setWarning] = useState({id: "", text: ""});
+
+  /** @param {string} id @param {Settings} saved */
+  function onSaved(id, saved) {
+    setWarning({id, text: saved.warning});
+    refresh();
+  }
+
   /** @param {Settings} settings */
   const show = settings => html`<div id="settings" class="settings">
-    ${sections.map(section => html`<${Section} section=${section} cliente=${cliente} initial=${settings} refresh=${refresh} />`)}
+    ${sections.map(section => html`<${Section} section=${section} cliente=${cliente} initial=${settings}
+      warning=${warning.id === section.id ? warning.text : ""} onSaved=${onSaved} />`)}
   </div>`;
   return html`<${Async} of=${useGet("session/settings", {cliente})}>${show}<//>`;
 }
 
 /**
  * Section saves only the fields that the user changed. The others may have been changed elsewhere, and the proxy's password is masked.
- * @param {{section: import("./sections.js").Section, cliente: string, initial: Settings, refresh(): unknown}} props
+ * @param {{section: import("./sections.js").Section, cliente: string, initial: Settings, warning?: string,
+ *   onSaved(id: string, saved: Settings): void}} props
  */
-function Section({section: {id, title, description, Fields, read}, cliente, initial, refresh}) {
+function Section({section: {id, title, description, Fields, read}, cliente, initial, warning, onSaved}) {
   const [{settings, version}, setSaved] = useState({settings: initial, version: 0});
   const element = useRef(/** @type {HTMLElement | null} */ (null));
   const before = useRef(/** @type {Record<string, unknown>} */ ({}));
@@ -34,13 +45,14 @@ function Section({section: {id, title, description, Fields, read}, cliente, init
     setSaved({settings: saved, version: version + 1}); // a new version replaces the fields, which then show what the node stored
     if (element.current?.contains(document.activeElement)) element.current.querySelector("button")?.focus();
     toast(t("Settings saved."));
-    refresh();
+    onSaved(id, saved);
   }
   return html`<section ref=${element}>
     <div><h2>${title}</h2><p class="muted">${description}</p></div>
     <${Card}>
       <${Form} id="settings-${id}" aria-label=${title} submit=${t("Save")} onSubmit=${save}>
         <${Fields} key=${version} settings=${settings} />
+        ${warning && html`<${Notice} id="settings-warning" tone="warn" role="status">${warning}<//>`}
       <//>
     <//>
   </section>`;
