@@ -12,7 +12,7 @@ x-logging: &logging
   options: {max-size: 20m, max-file: "3"}
 
 x-etcd: &etcd
-  image: gcr.io/etcd-development/etcd:v3.7.3
+  image: gcr.io/etcd-development/etcd:v3.7.5 # etcd publishes no tags for minor versions
   restart: unless-stopped
   mem_limit: 512m
   cpus: 1.0

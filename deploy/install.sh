@@ -17,7 +17,7 @@ from_conda() {
         echo "install.sh: put $3 $2 on PATH, or install micromamba, which gets it from conda-forge" >&2
         exit 1
     fi
-    $sudo "$micromamba" create --quiet --yes --prefix "/opt/$1-$2" --override-channels --channel conda-forge "$1==$2"
+    $sudo "$micromamba" create --quiet --yes --prefix "/opt/$1-$2" --override-channels --channel conda-forge "$1=$2"
     $sudo ln -sf "/opt/$1-$2/bin/$3" /usr/local/bin/
 }
 

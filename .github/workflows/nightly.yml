@@ -122,6 +122,17 @@ jobs:
           name: fuzz-inputs
           path: "**/testdata/fuzz/"
 
+  vulnerabilities:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version: 1.26.x
+          check-latest: true
+      - run: make vulnerabilities
+
   kubernetes:
     runs-on: ubuntu-latest
     timeout-minutes: 15

@@ -1,3 +1,3 @@
 # Caddy with its configuration, for the service "caddy" of compose-single.yml.
-FROM caddy:2.11.2
+FROM caddy:2.11
 COPY Caddyfile /etc/caddy/

@@ -1,4 +1,5 @@
 # Litestream with its configuration, for the service "backup" of compose-single.yml.
+# The version is exact, because checks.sh and entrypoint.sh parse Litestream's output.
 FROM litestream/litestream:0.5.18
 RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/*
 COPY litestream.yml /etc/

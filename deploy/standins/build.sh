@@ -9,7 +9,7 @@ trap 'rm -rf "$work"' EXIT
 
 haproxy=haproxy:2.6
 postgres=postgres:15
-etcd=gcr.io/etcd-development/etcd:v3.7.3
+etcd=gcr.io/etcd-development/etcd:v3.7.5
 golang=golang:1.26-bookworm
 slim=debian:trixie-slim
 litestream=$(sed -n 's/^FROM //p' ../litestream/Dockerfile)
@@ -66,7 +66,7 @@ if ! have $etcd; then
     mkdir "$work/etcd" "$work/etcdctl"
     (cd ../.. && CGO_ENABLED=0 go build -trimpath -o "$work/etcd/etcd" go.etcd.io/etcd/server/v3)
     # "go install" rejects etcdctl's module because it has replace directives, so build it from a temporary module.
-    (cd "$work/etcdctl" && go mod init etcdctl && go get go.etcd.io/etcd/etcdctl/v3@v3.7.3 &&
+    (cd "$work/etcdctl" && go mod init etcdctl && go get go.etcd.io/etcd/etcdctl/v3@v3.7.5 &&
         CGO_ENABLED=0 go build -trimpath -o "$work/etcd/etcdctl" go.etcd.io/etcd/etcdctl/v3) >"$work/log" 2>&1 ||
         { cat "$work/log" >&2; exit 1; }
     build $etcd etcd "$work/etcd"
