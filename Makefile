@@ -1,7 +1,7 @@
 # .github/CONTRIBUTING.md describes the targets.
 
 GO      ?= go
-# The version comes from the changelog. It is 1.1.0-dev.… until 1.1.0 is released.
+# The version comes from the changelog. It is 1.2.0-dev.… until 1.2.0 is released.
 ifndef VERSION
 VERSION := $(shell deploy/version.sh)
 endif
@@ -12,18 +12,20 @@ CHECKS  := all,-ST1003
 LDFLAGS := -s -w -X main.version=$(VERSION)
 # With less garbage collection, the compiler and the checkers need about a quarter less CPU.
 TOOL_GC := 400
-STATIC  := GOGC=$(TOOL_GC) CGO_ENABLED=0 $(GO) build -trimpath -ldflags "$(LDFLAGS)"
+STATIC  := GOGC=$(TOOL_GC) CGO_ENABLED=0 $(GO) build -ldflags "$(LDFLAGS)"
+# All targets and their scripts compile with the same flags, so that they share the build cache. The linker would drop DWARF anyway.
+COMPILE := -trimpath -gcflags=all=-dwarf=false
+override GOFLAGS := $(COMPILE) $(filter-out $(COMPILE),$(or $(GOFLAGS),$(shell $(GO) env GOFLAGS)))
+export GOFLAGS
 
 .PHONY: build programs install release release-test run demo fidelity signatures cloud-client check-api test test-all newest bump check
-.PHONY: $(BIN)/session-manager $(BIN)/whatsapp-emulator test-deps fuzz check-macos
+.PHONY: $(BIN)/session-manager $(BIN)/whatsapp-emulator $(BIN)/bench $(BIN)/etcd test-deps fuzz check-macos vulnerabilities
 .PHONY: check-typescript check-python check-n8n n8n-package test-n8n clients mcp-clients licenses bench secrets
 .PHONY: test-programs test-raced test-unraced test-alone json-quick json-raced json-unraced json-alone coverage
 .PHONY: image image-minimal compose-test unit clean
 
 # Builds static binaries. bin/etcd is the stock server, for test clusters on one machine.
-build: programs
-	$(STATIC) -o $(BIN)/bench ./cmd/bench
-	$(STATIC) -o $(BIN)/etcd go.etcd.io/etcd/server/v3
+build: programs $(BIN)/bench $(BIN)/etcd
 
 # Builds the two programs that are shipped.
 programs: $(BIN)/session-manager $(BIN)/whatsapp-emulator
@@ -33,6 +35,12 @@ $(BIN)/session-manager:
 
 $(BIN)/whatsapp-emulator:
 	$(STATIC) $(EMULATOR_FLAGS) -o $@ ./cmd/whatsapp-emulator
+
+$(BIN)/bench:
+	$(STATIC) -o $@ ./cmd/bench
+
+$(BIN)/etcd:
+	$(STATIC) -o $@ go.etcd.io/etcd/server/v3
 
 # Installs into PREFIX/bin. PREFIX=$HOME/.local needs no root.
 install: programs
@@ -144,12 +152,9 @@ check-api: build
 
 # The race detector makes tests several times slower, so FULL=1 uses it only where goroutines share state. These packages are
 # sequential, or they test programs from the outside. The emulator and the store are raced through the session's tests.
-STORE   := $(addprefix ./node/store/,database device eventlog fence)
-UNRACED := ./node/store $(STORE) ./node/store/chatindex ./node/store/outbox ./bench/... ./deploy/... ./cmd/session-manager ./ring \
-           ./node/cluster ./node/ownership ./node/payload ./node/cloudapi ./node/importexport/... ./node/media/inspect \
-           ./node/session/internal/lifecycle ./node/store/schema ./node/store/migrations
-# The in-package tests of STORE cover its concurrent parts and are quick, so they run once more with the race detector.
-STORE_UNITS = $(shell grep -L '^package .*_test$$' $(STORE:=/*_test.go) | xargs grep -oh '^func Test\w*' | cut -c6- | paste -sd'|' -)
+STORE   := $(addprefix ./node/store/,database/integration device/integration eventlog fence chatindex outbox schema migrations)
+UNRACED := ./node/store $(STORE) ./bench/... ./deploy/... ./cmd/session-manager ./ring ./node/cluster ./node/ownership ./node/payload \
+           ./node/cloudapi ./node/importexport/... ./node/media/inspect ./node/session/internal/lifecycle
 # make test-all races everything that runs the product in the test's own process, except for the decoding of pictures, which would exceed
 # the product's time limit.
 ifdef TEST_ALL
@@ -162,19 +167,20 @@ RACED = $(filter-out $(shell $(GO) list $(UNRACED)),$(shell $(GO) list ./...))
 
 # SQLite is C translated to Go. The race detector finds nothing in it and makes it three times slower. Don't exempt a package that uses
 # sync: other packages would share its uninstrumented copies of generic functions.
-RACE := -race -gcflags='modernc.org/sqlite/lib=-race=false -d=checkptr=0'
+RACE := -race -gcflags='modernc.org/sqlite/lib=-race=false -d=checkptr=0 -dwarf=false'
 export GORACE ?= suppressions='$(CURDIR)/deploy/race-suppressions.txt'
 
 # Builds the programs for the tests. Their version is fixed, and install -C leaves an identical file alone, so the cached results of the
-# tests that run them stay valid until their code changes.
+# tests that run them stay valid until their code changes. The quick tier doesn't need bench.
 TEST_BIN := $(abspath $(BIN))/test
+TESTED   := session-manager whatsapp-emulator etcd bench
 test-programs:
 	@echo "Building the programs. The first build takes some minutes."
-	@GOFLAGS="$$($(GO) env GOFLAGS) -buildvcs=false" $(MAKE) -s build BIN=$(BIN)/test/build VERSION=1.1.0-test
+	@$(MAKE) -s $(TESTED:%=$(BIN)/test/build/%) BIN=$(BIN)/test/build VERSION=1.2.0-test GOFLAGS="$(GOFLAGS) -buildvcs=false"
 	@install -C "$(TEST_BIN)"/build/* "$(TEST_BIN)"
 
 # Many tests wait more than they compute, hence -p and -parallel. GOFLAGS=-count=1 ignores cached results.
-GO_TEST := TEST_PROGRAMS="$(TEST_BIN)" $(GO) test -json -toolexec "env GOGC=$(TOOL_GC)" -trimpath -vet=off -p 3 -timeout 45m
+GO_TEST := TEST_PROGRAMS="$(TEST_BIN)" $(GO) test -json -toolexec "env GOGC=$(TOOL_GC)" -vet=off -p 3 -timeout 45m
 # REPORT runs json-… targets, and prints a line for each package, the output of failed tests, and the totals.
 REPORT  := CGO_ENABLED=0 $(GO) tool gotestsum --format pkgname --format-hide-empty-pkg --hide-summary skipped \
            --jsonfile $(BIN)/test/results.json --raw-command -- $(MAKE) -sk -j1 --no-print-directory
@@ -185,19 +191,21 @@ test: test-programs coverage
 	@$(REPORT) json-raced json-unraced $(if $(ALONE),json-alone)
 	@echo "To add the slow tests, run 'make test-all'. $(BIN)/test/results.json has the reason for each skipped test."
 else
+test: TESTED := $(filter-out bench,$(TESTED))
 test: test-programs
 	@$(REPORT) json-quick
 	@echo "To add Postgres, the browser, the manual and the race detector, run 'make test-deps test FULL=1' (Debian, root or sudo)."
 endif
 
-# The slowest packages are named first, so that the others fill the gaps. In the quick tier, nodes ignore an installed ffmpeg.
+# The quick tier tests the product, and leaves the tests of the emulator, the benchmarks and the other tools to the full tier. The slowest
+# packages are named first, so that the others fill the gaps. Nodes ignore an installed ffmpeg.
+QUICK_PACKAGES := ./node/session ./bench/endtoend ./cmd/... ./router/... ./node/... ./ring/... ./deploy ./bench/repository
 json-quick:
-	SESSION_MANAGER_FFMPEG=off CGO_ENABLED=0 $(GO_TEST) -parallel 6 ./node/session ./bench/endtoend ./...
+	SESSION_MANAGER_FFMPEG=off CGO_ENABLED=0 $(GO_TEST) -parallel 6 $(QUICK_PACKAGES)
 
 json-raced json-unraced: export TEST_FULL = 1
 json-raced:
 	CGO_ENABLED=1 $(GO_TEST) -parallel 4 $(RACE) $(filter-out $(UNRACED),./node/store) ./node/session ./router ./node/events/webhook $(RACED)
-	CGO_ENABLED=1 $(GO_TEST) $(RACE) -run '^($(STORE_UNITS))$$' $(STORE)
 
 json-unraced:
 	CGO_ENABLED=0 $(GO_TEST) -parallel 6 ./bench/endtoend $(filter-out $(ALONE),$(UNRACED))
@@ -229,7 +237,7 @@ fuzz:
 
 # Checks that all programs and tests compile for macOS.
 check-macos:
-	CGO_ENABLED=0 GOOS=darwin GOARCH=arm64 $(GO) vet -trimpath ./...
+	CGO_ENABLED=0 GOOS=darwin GOARCH=arm64 $(GO) vet ./...
 
 # Runs the tests with the newest whatsmeow, in a copy of this tree. PACKAGES="./node/session ./node/store" selects packages.
 newest: test-deps
@@ -239,10 +247,9 @@ newest: test-deps
 bump:
 	deploy/whatsmeow.sh bump
 
-# Runs the static checks. It uses the compiler flags of build, so that both share the build cache.
+# Runs the static checks.
 check: export CGO_ENABLED = 0
 check: export GOGC = $(TOOL_GC)
-check: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 check:
 	@unformatted=$$(gofmt -l bench cmd deploy node ring router); test -z "$$unformatted" || { echo "not formatted: $$unformatted"; exit 1; }
 	@! grep -rnF --include='*.go' --exclude-dir=bubble 'synctest.Test(' bench cmd deploy node ring router || { echo "use bubble.Test"; exit 1; }
@@ -253,6 +260,10 @@ check:
 	$(GO) test -vet=off ./bench/repository -run 'TestImports|TestPackagesHaveDocComments|TestCitedRulesExist|TestDocumentLinksResolve'
 	$(GO) test -vet=off ./bench/emulator -run 'TestImportsMatchDoc'
 	$(GO) run ./deploy/tools/licenses --check
+
+# Lists the known vulnerabilities in code that the shipped programs can reach. Needs access to vuln.go.dev.
+vulnerabilities:
+	CGO_ENABLED=0 $(GO) run golang.org/x/vuln/cmd/govulncheck@v1.11.0 ./cmd/session-manager ./cmd/whatsapp-emulator
 
 # Regenerates the license notices. Run it after changing go.mod.
 licenses:

@@ -10,7 +10,8 @@ RUN go mod download
 COPY . .
 ARG VERSION=dev
 # /out/data becomes /data, owned by the node's user. A volume mounted there inherits that owner.
-RUN CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X main.version=${VERSION}" -o /out/ ./cmd/session-manager ./cmd/whatsapp-emulator \
+RUN CGO_ENABLED=0 go build -trimpath -gcflags=all=-dwarf=false -ldflags "-s -w -X main.version=${VERSION}" \
+    -o /out/ ./cmd/session-manager ./cmd/whatsapp-emulator \
  && mkdir /out/data
 
 # The emulator replaces WhatsApp for trying out the cluster.

@@ -7,12 +7,11 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"os"
-	"os/exec"
 	"strconv"
 	"strings"
 	"testing"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
@@ -186,9 +185,7 @@ func TestMemoryUseWithoutRaceDetector(t *testing.T) {
 		t.Skip("the tests run directly")
 	}
 	names := []string{"TestForwardingAllocatesLittle", "TestIdleStreamsAreCheap"}
-	cmd := exec.Command("go", "test", "-vet=off", "-trimpath", "-v", "-run", "^("+strings.Join(names, "|")+")$", ".")
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0") // like make build, so that the build cache is shared
-	out, err := cmd.CombinedOutput()
+	out, err := testbin.Go("test", "-vet=off", "-v", "-run", "^("+strings.Join(names, "|")+")$", ".").CombinedOutput()
 	for _, name := range names {
 		if err != nil || !bytes.Contains(out, []byte("--- PASS: "+name+" ")) {
 			t.Fatalf("%s did not pass: %v\n%s", name, err, out)

@@ -211,6 +211,9 @@ func productPackages(t *testing.T) map[string]goPackage {
 	packages := make(map[string]goPackage)
 	for line := range strings.Lines(string(out)) {
 		columns := strings.Split(line, ";")
+		if strings.TrimSpace(columns[3]) == "" {
+			continue // the directory has only tests
+		}
 		packages[strings.TrimPrefix(columns[0], module)] = goPackage{
 			strings.Fields(columns[1]), strings.Fields(columns[2]), strings.Fields(columns[3]),
 		}

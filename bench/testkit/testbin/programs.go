@@ -44,9 +44,7 @@ func Build(dir string, extra ...string) error {
 		return err
 	}
 	for name, source := range sources {
-		// These flags match those of make build, so the build cache is shared. Omitting DWARF speeds up linking.
-		cmd := exec.Command("go", "build", "-trimpath", "-ldflags", "-w", "-o", filepath.Join(dir, name), source)
-		cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
+		cmd := Go("build", "-o", filepath.Join(dir, name), source)
 		if out, err := cmd.CombinedOutput(); err != nil {
 			return fmt.Errorf("build %s: %w\n%s", name, err, out)
 		}
@@ -54,9 +52,16 @@ func Build(dir string, extra ...string) error {
 	return nil
 }
 
+// Go returns a "go build" or "go test" command with the Makefile's compiler flags, so that it shares make's build cache.
+func Go(verb string, args ...string) *exec.Cmd {
+	cmd := exec.Command("go", append([]string{verb, "-trimpath", "-gcflags=all=-dwarf=false", "-ldflags=-w"}, args...)...)
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
+	return cmd
+}
+
 // Programs builds the programs once for all tests of a package, when the first test needs them.
 type Programs struct {
-	Extra   []string     // programs from cmd to build in addition to those of a cluster
+	Extra   []string     // programs from cmd to build in addition to those of a cluster, except in the quick tier
 	Cleanup func() error // if not nil, Main calls it after the last test to stop what the tests share
 
 	mu   sync.Mutex // guards the fields below
@@ -70,8 +75,13 @@ func (p *Programs) Dir(t testing.TB) string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.path == "" && p.err == nil {
+		extra := p.Extra
+		if Quick() {
+			extra = nil
+		}
+
 		if p.path, p.err = os.MkdirTemp("", "testbin-"); p.err == nil {
-			p.err = Build(p.path, p.Extra...)
+			p.err = Build(p.path, extra...)
 		}
 		if p.err == nil {
 			p.err = os.Setenv(DirEnv, p.path) // for child processes of the tests

@@ -1,9 +1,9 @@
-package database_test
+package database
 
 import (
 	"testing"
 
-	"session-manager/node/store/storetest"
+	"go.uber.org/goleak"
 )
 
-func TestMain(m *testing.M) { storetest.Main(m) }
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

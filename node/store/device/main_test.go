@@ -1,9 +1,9 @@
-package device_test
+package device
 
 import (
 	"testing"
 
-	"session-manager/node/store/storetest"
+	"go.uber.org/goleak"
 )
 
-func TestMain(m *testing.M) { storetest.Main(m) }
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
