@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Tests the product with the latest whatsmeow, or with the version or commit in WHATSMEOW.
 #
-#   deploy/whatsmeow.sh bump              # updates go.mod and the license notices, and runs the guards
+#   deploy/whatsmeow.sh bump              # updates go.mod and the license notices, and runs the guards and related tests
 #   deploy/whatsmeow.sh try               # runs all tests in a copy of this tree, like make test FULL=1
 #   deploy/whatsmeow.sh try PACKAGE...    # only these packages, such as ./node/session
 #
@@ -21,16 +21,22 @@ enter_copy() {
     cd "$scratch/tree"
 }
 
-# The guards are the tests with Whatsmeow in their names, and those that the guide to upgrading names. Linking a test binary takes
-# seconds, so only the packages that have a guard are tested.
+# The guards are the tests with Whatsmeow in their names, and those that the guide to upgrading names. They run even if they are in
+# the full tier. Linking a test binary takes seconds, so they are looked for only in the packages that have one. The other quick tests of
+# the session and the store follow, because they notice changes that no guard anticipates.
 run_guards() {
     local named guards packages
+    local status=0
     named=$(sed -n '/^## Upgrading whatsmeow/,/^## /p' .github/CONTRIBUTING.md | grep -oE 'Test[A-Z]\w+' | paste -sd'|' -)
     guards="(Test\w*Whatsmeow\w*|$named)"
     packages=$(grep -rlE --include='*_test.go' "^func $guards\(" ./node ./bench/repository | sed 's#/[^/]*$##' | sort -u)
 
-    TEST_FULL=1 go test -trimpath -vet=off -parallel 6 -timeout 5m -run "^$guards\$" -skip '/^postgres$' $packages || return
-    go test -trimpath -vet=off -v -run TestEveryFieldOfAMessageIsClassified ./node/payload # only -v shows its warnings about new fields
+    TEST_FULL=1 go test -trimpath -vet=off -parallel 6 -timeout 5m -run "^$guards\$" -skip '/^postgres$' $packages || status=1
+    go test -trimpath -vet=off -parallel 6 -timeout 20m -skip "^$guards\$" ./node/session/... ./node/store/... || status=1
+
+    # Only -v shows this test's warnings about new fields.
+    go test -trimpath -vet=off -v -run TestEveryFieldOfAMessageIsClassified ./node/payload || status=1
+    return $status
 }
 
 run_all() {

@@ -115,6 +115,9 @@ func eventStep(event any) string {
 	case *events.QR:
 		return "QR " + e.Codes[0]
 	case *events.Message:
+		if e.Message.GetProtocolMessage().GetHistorySyncNotification() != nil {
+			return "HistorySyncNotification " + e.Info.ID
+		}
 		return "Message " + e.Message.GetConversation() + e.Message.GetExtendedTextMessage().GetText()
 	case *events.Receipt:
 		return "Receipt " + strings.Join(e.MessageIDs, " ")
@@ -290,6 +293,9 @@ func (l stanzaRecorder) Debugf(_ string, args ...any) {
 	}
 	if n.Tag == "ack" && n.Attrs["type"] == "retry" { // the other receipts for a message have the same ID
 		step += " retry"
+	}
+	if n.Tag == "receipt" && fmt.Sprint(n.Attrs["type"]) == "hist_sync" {
+		step += " hist_sync"
 	}
 	if n.Attrs["error"] != nil {
 		step += withError

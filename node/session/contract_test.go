@@ -2,14 +2,19 @@ package session
 
 import (
 	"errors"
+	"maps"
+	"strings"
 	"testing"
 
 	waBinary "go.mau.fi/whatsmeow/binary"
+	"go.mau.fi/whatsmeow/store/sqlstore"
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/server"
+	"session-manager/node/session/internal/conn"
 	"session-manager/node/store/device"
+	"session-manager/node/store/storetest"
 )
 
 // TestWhatsmeowContract checks the behavior of whatsmeow that we rely on but that its API doesn't promise.
@@ -65,6 +70,36 @@ func TestWhatsmeowContract(t *testing.T) {
 			c.broken("the send returned %v, want the store's error", err)
 		}
 	})
+
+	assume("error of a rejected send ends with the code", "node/session/internal/conn/errors.go", func(c *contract) {
+		c.setFault(fault.Fault{Kind: fault.Nack, Number: mine, Code: 463})
+		err := c.send(c.friendLID, "REJECTED")
+		if code := conn.MessageErrorCode(err); code != 463 {
+			c.broken("got the code %d from the error %q, want 463", code, err)
+		}
+	})
+
+	assume("lookup of many LIDs returns the same as ours", "node/store/contacts/known.go", func(c *contract) {
+		ctx := c.t.Context()
+		c.must(c.device.LIDs.PutLIDMapping(ctx, storetest.LID(1), storetest.Phone(1)))
+		companion := storetest.Phone(1)
+		companion.Device = 7
+		unknown := storetest.Phone(2)
+		jids := []types.JID{storetest.Phone(1), companion, unknown, storetest.LID(1)}
+		ours, err := c.device.LIDs.GetManyLIDsForPNs(ctx, jids)
+		c.must(err)
+
+		original := sqlstore.NewCachedLIDMap(c.stored.Guard.DB.Database)
+		for _, source := range []string{"database", "cache"} {
+			theirs, err := original.GetManyLIDsForPNs(ctx, jids)
+			c.succeed("the lookup", err)
+			if !maps.Equal(theirs, ours) {
+				c.broken("whatsmeow returns %v from its %s, and we return %v", theirs, source, ours)
+			}
+		}
+	})
+
+	assume("message buffered before an upgrade is found", "node/store/device/eventbuffer.go", checkOldBufferedMessages)
 
 	assume("plaintext is cleared before the receipt", "node/store/device/decryption.go", func(c *contract) {
 		id := c.receive("first")
@@ -129,6 +164,25 @@ func TestWhatsmeowContract(t *testing.T) {
 		c.receive("next")
 		c.expectNone("<ack> REFUSED")
 		c.expectOnly("Receipt REFUSED", "Receipt ACCEPTED", "<ack> ACCEPTED")
+	})
+
+	assume("group notification is acknowledged only once it is accepted", "node/session/events.go", func(c *contract) {
+		group := types.NewJID("120363000000000001", types.GroupServer)
+		c.failOnce("GroupInfo", errRefused)
+		for _, id := range []string{"REFUSED", "ACCEPTED"} {
+			attrs := waBinary.Attrs{"from": group, "participant": c.friendLID, "type": "w:gp2", "id": id, "t": "1700000000"}
+			c.emu.Deliver(c.device.GetJID(), waBinary.Node{Tag: "notification", Attrs: attrs, Content: []waBinary.Node{{Tag: "locked"}}})
+		}
+
+		c.receive("next")
+		c.expectNone("<ack> REFUSED")
+		c.expect("GroupInfo", "GroupInfo", "<ack> ACCEPTED")
+	})
+
+	assume("history gets its receipt although we download it", "node/session/internal/conn/client.go", func(c *contract) {
+		c.must(c.emu.ShareHistory(mine, historyChunk(1, 10)))
+		id := strings.TrimPrefix(c.await("HistorySyncNotification "), "HistorySyncNotification ")
+		c.await("<receipt> " + id + " hist_sync")
 	})
 
 	assume("app state fetch doesn't block messages", "node/session/internal/conn/client.go", func(c *contract) {
