@@ -199,7 +199,7 @@ endif
 
 # The quick tier tests the product, and leaves the tests of the emulator, the benchmarks and the other tools to the full tier. The slowest
 # packages are named first, so that the others fill the gaps. Nodes ignore an installed ffmpeg.
-QUICK_PACKAGES := ./node/session ./bench/endtoend ./cmd/... ./router/... ./node/... ./ring/... ./deploy ./bench/repository
+QUICK_PACKAGES := ./node/session ./bench/endtoend ./cmd/session-manager/... ./router/... ./node/... ./ring/... ./deploy ./bench/repository
 json-quick:
 	SESSION_MANAGER_FFMPEG=off CGO_ENABLED=0 $(GO_TEST) -parallel 6 $(QUICK_PACKAGES)
 
