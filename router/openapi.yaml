@@ -8272,11 +8272,11 @@ components:
         not_verified: {type: string, description: "Why the last trial restore was skipped, if it was."}
     Rollback:
       type: object
-      description: Whether the previous release can still run on the database, as of up to 15 seconds ago. Absent while the node starts.
+      description: Whether `release` can still run on the database, as of up to 15 seconds ago. Absent while the node starts.
       required: [possible, release, kept]
       properties:
-        possible: {type: boolean, description: "`false` once a feature that the previous release would misread has been used."}
-        release: {type: string, description: "The previous release, such as `1.0`."}
+        possible: {type: boolean, description: "`false` once a feature that `release` would misread has been used."}
+        release: {type: string, description: "The latest release that a feature can lock out, such as `1.0`. Later ones can always run."}
         kept: {type: boolean, description: "Whether such features are rejected, because a node has `--keep-rollback`."}
     Redundancy:
       type: object

@@ -8,6 +8,16 @@ import (
 	"session-manager/bench/testkit/testbin"
 )
 
+func TestUpgradeFromDataOfRelease11AndBack(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	old := buildRelease(t, release11)
+
+	onEachStore(t, func(t *testing.T, store string) {
+		upgradeWithStoredData(t, store, (*fixture).requestsOf04, old, currentProgram(t), old)
+	})
+}
+
 func TestUpgradeFromDataOfRelease10AndBack(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()

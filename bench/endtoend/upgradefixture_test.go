@@ -1,6 +1,7 @@
 package endtoend_test
 
 import (
+	"crypto/rand"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,7 +16,7 @@ import (
 	"session-manager/bench/testkit/testbin"
 )
 
-// The commits of the releases 0.1 to 1.0.
+// The commits of the releases 0.1 to 1.1.
 const (
 	release01 = "5496dd9"
 	release02 = "700ff08"
@@ -23,6 +24,7 @@ const (
 	release04 = "014e419c"
 	release05 = "5a915328"
 	release10 = "ceffbacb"
+	release11 = "126febb7"
 )
 
 // currentProgram returns the path of this source tree's session-manager.
@@ -32,12 +34,16 @@ func currentProgram(t *testing.T) string { return filepath.Join(built.Dir(t), "s
 var buildingRelease sync.Mutex
 
 // buildRelease builds session-manager at a commit of the git history and returns the path of the program. Without that commit, as in a
-// source archive, it fails the test.
+// source archive, it fails the test. A build takes minutes, so the program stays in bin/old-releases for later runs.
 func buildRelease(t *testing.T, commit string) string {
 	t.Helper()
 	buildingRelease.Lock()
 	defer buildingRelease.Unlock()
-	program := filepath.Join(built.Dir(t), "session-manager-"+commit)
+
+	program, err := filepath.Abs("../../bin/old-releases/session-manager-" + commit)
+	if err != nil {
+		t.Fatal(err)
+	}
 	if _, err := os.Stat(program); err == nil {
 		return program
 	}
@@ -52,18 +58,23 @@ func buildRelease(t *testing.T, commit string) string {
 		t.Fatalf("unpacking %s: %v\n%s", commit, err, out)
 	}
 
+	unfinished := program + "." + rand.Text() // so that another run never finds half of a program
 	var out []byte
-	var err error
 	for range 3 { // the build may have to download modules that this release doesn't use
-		build := exec.Command("go", "build", "-trimpath", "-ldflags", "-w", "-o", program, "./cmd/session-manager")
+		build := testbin.Go("build", "-o", unfinished, "./cmd/session-manager")
 		build.Dir = dir
-		build.Env = append(os.Environ(), "CGO_ENABLED=0")
 		if out, err = build.CombinedOutput(); err == nil {
-			return program
+			break
 		}
 	}
-	t.Fatalf("building %s: %v\n%s", commit, err, out)
-	return ""
+	if err != nil {
+		t.Fatalf("building %s: %v\n%s", commit, err, out)
+	}
+
+	if err := os.Rename(unfinished, program); err != nil {
+		t.Fatal(err)
+	}
+	return program
 }
 
 // switchProgram stops a node, and starts it again with another program.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -19,20 +20,48 @@ import (
 	"session-manager/node/ownership"
 )
 
-// rollingFlags are the flags that only the nodes of this tree get, because release 1.0 doesn't know them.
+// rollingFlags are the flags that only the nodes of this tree get.
 var rollingFlags = []string{"--keep-rollback"}
 
-// Three nodes of release 1.0 are upgraded, rolled back and upgraded again, one at a time and under traffic.
+// This tree runs beside release 1.1 while the features of 1.1 are in use, and rolls back to it.
+func TestRollingUpgradeFromRelease11AndBack(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	f := startForRolling(t, release11, startTranscriber(t).flag)
+	checks := f.prepareFeatures(usedBeside11)
+	finishTraffic := f.startTraffic()
+
+	f.rollBackAndForth(checks)
+
+	finishTraffic()
+	f.wantNoViolations(0)
+}
+
+// Beside release 1.0, the version rule rejects the features of 1.1.
 func TestRollingUpgradeFromRelease10AndBack(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
-	f := startForRolling(t)
-	var checks []func(*cluster.Node)
-	for _, prepare := range rollingFeatures {
-		checks = append(checks, prepare(f))
-	}
+	f := startForRolling(t, release10)
+	checks := f.prepareFeatures(unknownTo10)
 	finishTraffic := f.startTraffic()
 
+	f.rollBackAndForth(checks)
+	f.endRollback()
+
+	finishTraffic()
+	f.wantNoViolations(0)
+}
+
+// prepareFeatures calls the rows for one release and then rollingFeatures, and returns their checks.
+func (f *rollingFixture) prepareFeatures(ofRelease []rollingFeature) (checks []func(*cluster.Node)) {
+	for _, prepare := range slices.Concat(ofRelease, rollingFeatures) {
+		checks = append(checks, prepare(f))
+	}
+	return checks
+}
+
+// rollBackAndForth upgrades the nodes, rolls them back and upgrades them again, one at a time. It runs the checks after each restart.
+func (f *rollingFixture) rollBackAndForth(checks []func(*cluster.Node)) {
 	for _, upgrade := range []bool{true, false, true} {
 		for _, restarted := range f.Nodes() {
 			f.roll(restarted, upgrade)
@@ -44,10 +73,6 @@ func TestRollingUpgradeFromRelease10AndBack(t *testing.T) {
 			}
 		}
 	}
-
-	f.endRollback()
-	finishTraffic()
-	f.wantNoViolations(0)
 }
 
 // endRollback checks that without --keep-rollback, a new feature waits only for the last node of release 1.0.
@@ -69,21 +94,23 @@ func (f *rollingFixture) endRollback() {
 	f.waitBodyAt(nodes[1], "/cluster", `"possible":false`)
 }
 
-// rollingFixture is a cluster whose nodes run either release 1.0 or this tree. The features use the first account, and the traffic uses
+// rollingFixture is a cluster whose nodes run either an old release or this tree. The features use the first account, and the traffic uses
 // the others.
 type rollingFixture struct {
 	*fixture
 	isUpgraded map[*cluster.Node]bool
-	oldAPI     routers.Router // the OpenAPI document of release 1.0
+	oldRelease string         // a commit
+	oldAPI     routers.Router // the OpenAPI document of oldRelease
 }
 
-func startForRolling(t *testing.T) *rollingFixture {
-	o := cluster.Options{Nodes: 3, Store: cluster.Postgres, FewPrekeys: true, NodeArgs: []string{cluster.AllowPrivate}}
-	f := startClusterWith(t, 7, o, buildRelease(t, release10))
-	return &rollingFixture{fixture: f, isUpgraded: make(map[*cluster.Node]bool), oldAPI: f.loadAPIOf(release10)}
+// startForRolling starts three nodes of a release. They keep the flags through all restarts.
+func startForRolling(t *testing.T, release string, flags ...string) *rollingFixture {
+	o := cluster.Options{Nodes: 3, Store: cluster.Postgres, FewPrekeys: true, NodeArgs: append(flags, cluster.AllowPrivate)}
+	f := startClusterWith(t, 7, o, buildRelease(t, release))
+	return &rollingFixture{fixture: f, isUpgraded: make(map[*cluster.Node]bool), oldRelease: release, oldAPI: f.loadAPIOf(release)}
 }
 
-// roll restarts a node with this tree or with release 1.0. It then moves the first account and a third of the others there, so that
+// roll restarts a node with this tree or with the old release. It then moves the first account and a third of the others there, so that
 // every restart hands accounts over in both directions.
 func (f *rollingFixture) roll(n *cluster.Node, upgrade bool) {
 	f.t.Logf("restarting %s, upgraded: %t", n.Name(), upgrade)
@@ -92,7 +119,7 @@ func (f *rollingFixture) roll(n *cluster.Node, upgrade bool) {
 		f.switchProgram(n, currentProgram(f.t))
 	} else {
 		n.SetExtraArgs()
-		f.switchProgram(n, buildRelease(f.t, release10))
+		f.switchProgram(n, buildRelease(f.t, f.oldRelease))
 	}
 	f.isUpgraded[n] = upgrade
 	f.must(waitForRing(waitCtx(f.t), f.Cluster))

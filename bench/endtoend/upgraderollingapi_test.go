@@ -25,8 +25,8 @@ func (f *fixture) loadAPIOf(commit string) routers.Router {
 	return router
 }
 
-// request sends a request for the first account, checks its status, and validates the response against the OpenAPI document of release
-// 1.0. It returns the response's fields. For a route or an error that 1.0 lacks, use mustDo.
+// request sends a request for the first account, checks its status, and validates the response against the OpenAPI document of the old
+// release. It returns the response's fields. For a route or an error that the old release lacks, use mustDo.
 func (f *rollingFixture) request(n *cluster.Node, method, path string, body any, want int) (fields object) {
 	f.t.Helper()
 	response, text := f.roundTrip(n, "", keyedRequest{key: rand.Text(), method: method, path: path, body: body})
@@ -43,7 +43,7 @@ func (f *rollingFixture) request(n *cluster.Node, method, path string, body any,
 		Options:                &openapi3filter.Options{IncludeResponseStatus: true},
 	}
 	if err := openapi3filter.ValidateResponse(f.t.Context(), input.SetBodyBytes(text)); err != nil {
-		f.t.Fatalf("%s %s at %s doesn't match the OpenAPI document of 1.0: %v", method, path, n.Name(), err)
+		f.t.Fatalf("%s %s at %s doesn't match the OpenAPI document of %s: %v", method, path, n.Name(), f.oldRelease, err)
 	}
 
 	if len(text) > 0 {

@@ -8,45 +8,55 @@ import (
 	"session-manager/bench/testkit/cluster"
 )
 
-// rollingFeatures lists what must hold throughout a rolling upgrade. Each feature after 1.0 adds a row, which shows that the feature is
-// either refused beside release 1.0 or harmless there.
-//
-// A row is called once, while all nodes run 1.0. After each restart, its check is called with each node; isUpgraded tells them apart.
-var rollingFeatures = []func(*rollingFixture) (check func(*cluster.Node)){
+// rollingFeature is something that must hold throughout a rolling upgrade. It is called once, while all nodes run the old release. After
+// each restart, its check is called with each node; isUpgraded tells them apart.
+type rollingFeature func(*rollingFixture) (check func(*cluster.Node))
+
+// rollingFeatures lists what must hold beside both 1.0 and 1.1. Each feature after 1.1 adds a row, which shows that the feature is either
+// refused or harmless there.
+var rollingFeatures = []rollingFeature{
 	(*rollingFixture).ordinaryRequestsWork,  // harmless
 	(*rollingFixture).settingsSurvive,       // harmless
 	(*rollingFixture).webhookOptionsSurvive, // harmless
 	(*rollingFixture).repliesResetUnread,    // harmless
-	(*rollingFixture).keyChangesAreRefused,  // refused
 	(*rollingFixture).versionsAreShown,      // harmless
-	(*rollingFixture).plansAreRefused,       // refused
-	(*rollingFixture).bucketsAreRefused,     // refused
 	(*rollingFixture).usageIsCounted,        // harmless
 
 	(*rollingFixture).pollsWithAddedOptionsAreRead, // harmless
 	(*rollingFixture).disappearingMessagesOpen,     // harmless
-	(*rollingFixture).recoverMissedSurvives,        // harmless
-	(*rollingFixture).addressedGroupsAreRefused,    // refused
 	(*rollingFixture).missedCallsAreListed,         // harmless
 	(*rollingFixture).erasedPeopleCanWriteAgain,    // harmless
-	(*rollingFixture).ignoringGroupsIsRefused,      // refused
-	(*rollingFixture).transcriptionIsRefused,       // refused
+}
+
+// unknownTo10 lists what happens to the features in usedBeside11 when the old release is 1.0.
+var unknownTo10 = []rollingFeature{
+	(*rollingFixture).plansAreRefused,
+	(*rollingFixture).keyChangesAreRefused,
+	(*rollingFixture).bucketsAreRefused,
+	(*rollingFixture).addressedGroupsAreRefused,
+	(*rollingFixture).ignoringGroupsIsRefused,
+	(*rollingFixture).transcriptionIsRefused,
+	(*rollingFixture).recoverMissedSurvives,
 }
 
 func (f *rollingFixture) versionsAreShown() func(*cluster.Node) {
+	// This tree has the compatibility version of 1.1, so it reports the rollback to 1.0, which usedBeside11 ends.
+	isFrom10 := f.oldRelease == release10
+	rollback := object{"possible": isFrom10, "release": "1.0", "kept": isFrom10}
+
 	return func(n *cluster.Node) {
 		if !f.isUpgraded[n] {
 			return
 		}
 
 		got := f.request(n, "GET", "/cluster", nil, 200)
-		if want := (object{"rollback": object{"possible": true, "release": "1.0", "kept": true}}); !includes(got, want) {
+		if want := (object{"rollback": rollback}); !includes(got, want) {
 			f.t.Fatalf("GET /cluster at %s is %v, want %v", n.Name(), got, want)
 		}
 
 		for _, other := range f.Nodes() {
 			want := object{"name": other.Name(), "version": "1.0", "keep_rollback": f.isUpgraded[other]}
-			if f.isUpgraded[other] {
+			if f.isUpgraded[other] || !isFrom10 {
 				want["version"] = f.request(other, "GET", "/health", nil, 200)["version"]
 			}
 			if !slices.ContainsFunc(got["nodes"].([]any), func(listed any) bool { return includes(listed, want) }) {

@@ -82,7 +82,7 @@ var serveDocs = map[string]valueDoc{
 	"--drain-timeout":              {"DURATION", "Maximum time to hand over accounts after SIGTERM.", ""},
 	"--drain-grace":                {"DURATION", "Minimum time to keep serving during shutdown, so that load balancers can react.", ""},
 	"--rebalance-rate":             {"N", "Maximum accounts to hand over per second when rebalancing. 0 turns it off.", ""},
-	"--keep-rollback":              {"", "Reject the features that would prevent a rollback to the previous release.", ""},
+	"--keep-rollback":              {"", "Reject the features that would prevent a rollback to an earlier release.", ""},
 
 	"--log-level":    {"LEVEL", "Minimum level to log: debug, info, warn or error.", ""},
 	"--log-format":   {"FORMAT", "Log format: text or json.", ""},

@@ -140,7 +140,7 @@ func (r rollbackStatus) print(out io.Writer, keptBy []string) {
 	if r.Kept {
 		verdict = "possible, and kept by --keep-rollback on " + strings.Join(keptBy, ", ")
 	} else if r.Possible {
-		verdict = "possible, until a feature that needs this release is used"
+		verdict = "possible, until a feature that needs a later release is used"
 	}
 
 	fmt.Fprintf(out, "Rollback to %s: %s\n", r.Release, verdict)

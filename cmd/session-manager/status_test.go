@@ -18,7 +18,7 @@ func TestStatusShowsVersionsAndRollback(t *testing.T) {
 			{"name":"c","version":"1.1.1","keep_rollback":true}],"rollback":{"possible":true,"release":"1.0","kept":true}}`,
 			[]string{"VERSION", " 1.1.0", " 1.0", " 1.1.1", "Rollback to 1.0: possible, and kept by --keep-rollback on a, c"}},
 		{"possible", `{"nodes":[{"name":"a","version":"1.1.0"}],"rollback":{"possible":true,"release":"1.0"}}`,
-			[]string{"Rollback to 1.0: possible, until a feature that needs this release is used"}},
+			[]string{"Rollback to 1.0: possible, until a feature that needs a later release is used"}},
 		{"ended", `{"nodes":[{"name":"a","version":"1.1.0","keep_rollback":true}],"rollback":{"possible":false,"release":"1.0"}}`,
 			[]string{"Rollback to 1.0: no longer possible (see end-rollback in the audit log)"}},
 		{"response from 1.0", `{"nodes":[{"name":"a"}]}`,

@@ -6,7 +6,7 @@ import (
 	"session-manager/node/store/migrations"
 )
 
-// rollbackInfo is the part of /cluster that says whether the previous release can still run on the database.
+// rollbackInfo is the part of /cluster that says whether the previous compatibility version can still run on the database.
 type rollbackInfo struct {
 	Possible bool   `json:"possible"`
 	Release  string `json:"release"`

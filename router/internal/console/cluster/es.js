@@ -2,8 +2,8 @@
 export default {
   "A backup was restored, or --store points to a former primary. Correct --store, or accept the backup.":
     "Se restauró una copia de seguridad o --store apunta a un primario anterior. Corrige --store o acepta la copia.",
-  "A feature that needs this release has been used. The audit log shows which.":
-    "Se usó una función que requiere esta versión. El registro de auditoría indica cuál.",
+  "A feature that needs a later release has been used. The audit log shows which.":
+    "Se usó una función que requiere una versión posterior. El registro de auditoría indica cuál.",
   "A rollback to {release} is no longer possible.": "Ya no se puede volver a la versión {release}.",
   "A rollback to {release} is possible.": "Se puede volver a la versión {release}.",
   "Accounts": "Cuentas",
@@ -90,8 +90,8 @@ export default {
   "Times run from the failure until the last account had reconnected to WhatsApp.":
     "Los tiempos van desde la falla hasta que la última cuenta se reconectó a WhatsApp.",
   "Two nodes have the same --node-name. Rename one.": "Dos nodos tienen el mismo --node-name. Cambia el nombre de uno.",
-  "Using a feature that needs this release ends that. To reject such features, start the nodes with --keep-rollback.":
-    "Usar una función que requiere esta versión lo impide. Para rechazar esas funciones, inicia los nodos con --keep-rollback.",
+  "Using a feature that needs a later release ends that. To reject such features, start the nodes with --keep-rollback.":
+    "Usar una función que requiere una versión posterior lo impide. Para rechazar esas funciones, inicia los nodos con --keep-rollback.",
   "Version": "Versión",
   "accounts connected at the last check: {back} of {accounts}": "cuentas conectadas en la última comprobación: {back} de {accounts}",
   "in {seconds}": "en {seconds}",

@@ -92,12 +92,12 @@ function Backup({backup: {good_at: good, verified_at: verified, not_verified: sk
 function Rollback({rollback: {possible, release, kept}}) {
   if (!possible) {
     return html`<${Notice} title=${t("A rollback to {release} is no longer possible.", {release})}>
-      ${t("A feature that needs this release has been used. The audit log shows which.")}
+      ${t("A feature that needs a later release has been used. The audit log shows which.")}
     <//>`;
   }
   return html`<${Notice} title=${t("A rollback to {release} is possible.", {release})}>
     ${kept
       ? t("Features that would prevent it are rejected until all nodes run without --keep-rollback.")
-      : t("Using a feature that needs this release ends that. To reject such features, start the nodes with --keep-rollback.")}
+      : t("Using a feature that needs a later release ends that. To reject such features, start the nodes with --keep-rollback.")}
   <//>`;
 }
