@@ -3,6 +3,7 @@ package router
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"strings"
@@ -73,8 +74,15 @@ func TestRequestsFailFastIfWaitingCannotHelp(t *testing.T) {
 // A send whose connection broke may have run, regardless of what later attempts return.
 func TestLostSendHasAnUnknownOutcome(t *testing.T) {
 	t.Parallel()
-	address, _ := stub(t, hangUp, respond("421 Misdirected"))
-	r := start(t, ownedBy(address), func(c *Config) { c.Limits.SendTimeout = 3 * time.Second }) // it is retried until the deadline
+	hangUpAfterSend := func(c net.Conn) {
+		for received := new(strings.Builder); !strings.Contains(received.String(), body); {
+			if _, err := io.CopyN(received, c, 1); err != nil {
+				return
+			}
+		}
+	}
+	r := startWithStreamTo(t, hangUpAfterSend, respond("421 Misdirected")) // the send is retried until its deadline
+
 	if got := fetch(t, "POST", "http://"+r.public+"/send", body, cliente); got.code != 504 || got.header.Get("Retry-After") != "" {
 		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}

@@ -148,6 +148,9 @@ type testNode struct {
 // never is a limit that no test reaches. A request that waits for it fails its test after testwait.Timeout.
 const never = time.Hour
 
+// shortTimeout is a limit that a test expects to expire. Nothing may have to finish within it.
+const shortTimeout = 300 * time.Millisecond
+
 // reservedAddress returns an address that no other test or process uses. It refuses connections unless the test listens on it.
 func reservedAddress(t testing.TB) string {
 	t.Helper()
@@ -188,7 +191,6 @@ func startSecure(t testing.TB, w *fixture, change func(*Config), secure func(net
 	r := newRouter(t, w, change)
 	run := &testNode{Router: r, fixture: w}
 	var serving sync.WaitGroup
-	var listeners []net.Listener
 	for address, serve := range map[*string]func(net.Listener) error{&run.public: r.Serve, &run.trusted: r.ServeTrusted,
 		&run.peer: r.ServePeer} {
 		l, err := net.Listen("tcp", reservedAddress(t)) // so that no other test gets the port after a shutdown
@@ -202,21 +204,13 @@ func startSecure(t testing.TB, w *fixture, change func(*Config), secure func(net
 		if address != &run.peer { // as on a real node, connections drain the rest of a rejected request
 			l = listener.New(l, "public", listener.Limits{Max: 10000}, listener.NewMetrics(prometheus.NewRegistry()), r.log)
 		}
-		listeners = append(listeners, l)
-		serving.Go(func() {
-			if err := serve(l); err != nil {
-				t.Error(err)
-			}
-		})
+		testwait.Serve(t, &serving, l, serve)
 	}
 	t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 		defer cancel()
 		if err := r.Shutdown(ctx); err != nil {
 			t.Error(err)
-		}
-		for _, l := range listeners { // a Serve call that starts after Shutdown would never return
-			_ = l.Close()
 		}
 		serving.Wait()
 	})

@@ -6,35 +6,40 @@ import (
 	"net"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/lib/testwait"
+	"session-manager/node/lib/bubble"
 )
 
 // Responses that precede the handler, such as 100 Continue, also work on a connection that has been idle past its last
 // write deadline.
 func TestEarlyResponsesOnAnIdleConnection(t *testing.T) {
-	t.Parallel()
 	const read = time.Second
 	w := newFixture()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
 	w.locations[51] = account.OwnerLocation{Owner: "n1", Mine: true}
-	r := start(t, w, func(c *Config) { c.Limits.ReadTimeout, c.Limits.IdleTimeout = read, time.Minute })
+
+	// fasthttp starts a permanent goroutine with its first response, which must happen outside of a bubble.
+	fetch(t, "GET", "http://"+start(t, w, nil).public+"/livez", "")
+
 	for name, row := range map[string]struct{ request, want string }{
 		"Expect": {"POST /send HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n",
 			"HTTP/1.1 100"},
 		"malformed": {"GET\r\n\r\n", "HTTP/1.1 400"},
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			conn, err := net.Dial("tcp", r.public)
-			if err != nil {
-				t.Fatal(err)
-			}
+		test := func(t *testing.T) {
+			r := newRouter(t, w, func(c *Config) { c.Limits.ReadTimeout = read })
+			defer func() { _ = r.Shutdown(t.Context()) }()
+
+			conn, server := net.Pipe()
+			var serving sync.WaitGroup
+			serving.Go(func() { _ = r.edge.ServeConn(server) })
+			defer serving.Wait()
 			defer conn.Close()
-			_ = conn.SetDeadline(time.Now().Add(testwait.Timeout))
+
 			in := bufio.NewReader(conn)
 			if _, err := io.WriteString(conn, "GET /livez HTTP/1.1\r\nHost: x\r\n\r\n"); err != nil {
 				t.Fatal(err)
@@ -53,6 +58,7 @@ func TestEarlyResponsesOnAnIdleConnection(t *testing.T) {
 			if line, err := in.ReadString('\n'); !strings.HasPrefix(line, row.want) {
 				t.Errorf("got %q (%v), want %s", line, err, row.want)
 			}
-		})
+		}
+		t.Run(name, func(t *testing.T) { bubble.Test(t, test) })
 	}
 }

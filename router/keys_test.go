@@ -154,11 +154,8 @@ func TestKeysApplyToAllNodes(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		ctx, end := context.WithCancel(context.Background())
-		var following sync.WaitGroup
 		nodes = append(nodes, start(t, w, func(c *Config) { c.Keys = set }))
-		following.Go(func() { set.Share(ctx, &w.fakeStore, slog.New(slog.DiscardHandler)) })
-		t.Cleanup(func() { end(); following.Wait() })
+		shareKeys(t, set, &w.fakeStore)
 	}
 	auth := "X-API-Key: " + operator
 	created := fetch(t, "POST", "http://"+nodes[0].public+"/keys", `{"name":"shop","clientes":"51","scopes":"read"}`, auth, "X-Request-Id: r1")
@@ -209,12 +206,11 @@ func TestUnknownKeyIsRetryableUntilKeysAreLoaded(t *testing.T) {
 	if known, unknown, none := code(all), code("smk_unknown"), code(""); known != 200 || unknown != 503 || none != 401 {
 		t.Errorf("got %d for a key from the file, %d for an unknown key and %d for none, want 200, 503 and 401", known, unknown, none)
 	}
-	ctx, end := context.WithCancel(t.Context())
-	var sharing sync.WaitGroup
-	defer sharing.Wait()
-	defer end()
-	sharing.Go(func() { set.Share(ctx, &w.fakeStore, slog.New(slog.DiscardHandler)) })
-	testwait.Eventually(t, "the unknown key to be rejected", func() bool { return code("smk_unknown") == 401 })
+
+	shareKeys(t, set, &w.fakeStore)
+	if got := code("smk_unknown"); got != 401 {
+		t.Errorf("got %d for an unknown key after the keys were loaded, want 401", got)
+	}
 }
 
 func TestCreateKeyValidatesTheRequest(t *testing.T) {
@@ -300,4 +296,15 @@ func TestCreateKeyAcceptsArrays(t *testing.T) {
 			t.Errorf("%s: got %d %s, want 400", fields, got.code, got.body)
 		}
 	}
+}
+
+// shareKeys makes set follow the cluster's keys until the test ends, and returns when it has loaded them.
+func shareKeys(t *testing.T, set *keys.File, store *fakeStore) {
+	t.Helper()
+	var sharing sync.WaitGroup
+	t.Cleanup(sharing.Wait)
+
+	set.ExpectShared()
+	sharing.Go(func() { set.Share(t.Context(), store, slog.New(slog.DiscardHandler)) })
+	testwait.Eventually(t, "the cluster's keys to load", set.IsComplete)
 }

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -117,11 +116,7 @@ func (f *linkFixture) addExpiringKey(set *keys.File, store *fakeStore) {
 		f.t.Fatal(err)
 	}
 	f.keys[g.Name], store.keys = "X-API-Key: "+key, []account.Key{{Name: g.Name, Grants: g.Line(), Expires: f.expires}}
-	var sharing sync.WaitGroup
-	f.t.Cleanup(sharing.Wait)
-	set.ExpectShared()
-	sharing.Go(func() { set.Share(f.t.Context(), store, slog.New(slog.DiscardHandler)) })
-	testwait.Eventually(f.t, "the cluster's keys to load", set.IsComplete)
+	shareKeys(f.t, set, store)
 }
 
 // want makes a request, and checks its status and a part of its body. It retries while the token's rate limit applies.

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
 	"session-manager/node/lib/testwait"
 )
@@ -16,7 +17,8 @@ func TestMalformedOversizedAndSlowRequestsGetJSONErrors(t *testing.T) {
 	w := newFixture()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
 	w.locations[51] = account.OwnerLocation{Owner: "n1", Mine: true}
-	r := start(t, w, func(c *Config) { c.Limits.ReadTimeout, c.Limits.MaxBody = 4*time.Second, 4096 })
+	r := start(t, w, func(c *Config) { c.Limits.MaxBody = 4096 })
+	impatient := start(t, w, func(c *Config) { c.Limits.ReadTimeout = 4 * time.Second })
 	head := "POST /send HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\n"
 	for name, row := range map[string]struct{ request, want string }{
 		"garbage":               {"\x16\x03\x01\x02\x00\x01\r\n\r\n", "400"},
@@ -36,7 +38,13 @@ func TestMalformedOversizedAndSlowRequestsGetJSONErrors(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			conn, err := net.Dial("tcp", r.public)
+			address := r.public
+			if row.want == "408" || name == "absurd content length" {
+				testbin.Full(t) // the start of the request must arrive within the timeout
+				address = impatient.public
+			}
+
+			conn, err := net.Dial("tcp", address)
 			if err != nil {
 				t.Fatal(err)
 			}

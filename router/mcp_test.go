@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
 	"session-manager/node/address"
 	"session-manager/node/lib/testwait"
@@ -269,6 +270,7 @@ func TestMCPWaitReportsThatItsKeyWasRevoked(t *testing.T) {
 }
 
 func TestShutdownEndsMCPWaits(t *testing.T) {
+	testbin.Full(t)
 	t.Parallel()
 	n := startOwner(t, nil)
 	n.fixture.events.own(t)

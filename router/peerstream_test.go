@@ -13,6 +13,7 @@ import (
 	"session-manager/bench/testkit/ca"
 	"session-manager/node/account"
 	"session-manager/node/lib/testwait"
+	"session-manager/router/call"
 )
 
 // startStreaming starts a router that forwards account 51 to another node, and waits for its stream to that node.
@@ -144,10 +145,14 @@ func TestStreamTimesOut(t *testing.T) {
 	t.Parallel()
 	second := startOwner(t, nil)
 	release := blockSends(t, second)
-	r := startStreaming(t, second, func(c *Config) { c.Limits.SendTimeout = 3 * time.Second })
-	if got := fetch(t, "POST", "http://"+r.public+"/send", body, cliente); got.code != 504 || !strings.Contains(got.body, "OUTCOME_UNKNOWN") {
-		t.Errorf("unexpected response: %d %s", got.code, got.body)
+	r := startStreaming(t, second, nil)
+
+	send := &call.Request{Action: r.table.Route("POST /send"), Cliente: 51, Body: []byte(body), Deadline: time.Now().Add(shortTimeout)}
+	if got := r.route(send); got.Status != 504 || !strings.Contains(string(got.Body), "OUTCOME_UNKNOWN") {
+		t.Errorf("unexpected response: %d %s", got.Status, got.Body)
 	}
+	testwait.Eventually(t, "the send to reach the owner", func() bool { return len(second.fixture.session.(*fakeSession).messages()) > 0 })
+
 	release()
 	for range 100 {
 		if got := fetch(t, "GET", "http://"+r.public+"/status", "", cliente); got.code != 200 || got.body != statusBody {

@@ -61,7 +61,7 @@ func withTLS(c *tls.Config) func(net.Listener) net.Listener {
 // its timeout is short.
 func timeFor(code int) time.Duration {
 	if code == 200 {
-		return 20 * time.Second
+		return never
 	}
 	return 5 * time.Second
 }

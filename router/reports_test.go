@@ -137,11 +137,7 @@ func TestReportsOverTLS(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	serving.Go(func() {
-		if err := run.Serve(tls.NewListener(l, both.server)); err != nil {
-			t.Error(err)
-		}
-	})
+	testwait.Serve(t, &serving, tls.NewListener(l, both.server), run.Serve)
 	send := func() *tls.Conn {
 		conn, err := tls.Dial("tcp", l.Addr().String(), both.client)
 		if err != nil {

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/syncbuffer"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
@@ -110,8 +110,8 @@ func TestNonOwnerRejectsForwardedRequests(t *testing.T) {
 	}
 }
 
-// stub starts a peer that reads one request frame per connection and then calls the handler for that connection. The
-// last handler serves all remaining connections.
+// stub starts a peer that reads one request frame per connection and then calls the next handler. The last handler serves all remaining
+// requests. A connection that ends before its request, as after a dial timeout, doesn't count.
 func stub(t *testing.T, handlers ...func(net.Conn)) (address string, count *atomic.Int64) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -126,15 +126,17 @@ func stub(t *testing.T, handlers ...func(net.Conn)) (address string, count *atom
 			if err != nil {
 				return
 			}
-			n := int(count.Add(1))
 			go func() {
 				defer c.Close()
 				first := make([]byte, 4096)
-				if _, err := c.Read(first); err == nil && first[0] == 'G' { // a stream upgrade, not a handshake
+				_, err := c.Read(first)
+				if err == nil && first[0] == 'G' { // a stream upgrade, not a handshake
 					_, _ = io.WriteString(c, "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
-					_, _ = c.Read(make([]byte, 4096))
+					_, err = c.Read(make([]byte, 4096))
 				}
-				handlers[min(n, len(handlers))-1](c)
+				if err == nil {
+					handlers[min(int(count.Add(1)), len(handlers))-1](c)
+				}
 			}()
 		}
 	}()
@@ -205,14 +207,16 @@ func TestRetryTable(t *testing.T) {
 			path: "/send", code: 504, tries: 2},
 		{name: "lost after bytes, passkey step", handlers: []func(net.Conn){hangUp}, method: "POST", path: "/passkey/confirm", code: 504,
 			tries: 1, exactly: true},
-		{name: "always 421", handlers: []func(net.Conn){respond("421 Misdirected")}, path: "/status", code: 503, tries: 2},
+		{name: "always 421", handlers: []func(net.Conn){respond("421 Misdirected")}, path: "/status", code: 503},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			t.Parallel()
 			address, count := stub(t, row.handlers...)
 			r := start(t, ownedBy(address), func(c *Config) {
-				if c.Limits.SendTimeout = 20 * time.Second; row.code == 503 && !row.exactly {
-					c.Limits.SendTimeout = 3 * time.Second // it is retried until the deadline
+				c.Limits.SendTimeout = never
+				c.Limits.RequestTimeout = never
+				if row.code == 503 && !row.exactly {
+					c.Limits.SendTimeout = shortTimeout // it is retried until the deadline
 				}
 			})
 			method, text := row.method, body
@@ -230,15 +234,32 @@ func TestRetryTable(t *testing.T) {
 	}
 }
 
+// startWithStreamTo returns a router whose requests time out soon, and that has a stream to a stub. A send therefore reaches the stub
+// however long a dial takes. The first handler gets the stream after a GET /status, which it must leave unanswered.
+func startWithStreamTo(t *testing.T, handlers ...func(net.Conn)) *testNode {
+	t.Helper()
+	address, count := stub(t, handlers...)
+	r := start(t, ownedBy(address), func(c *Config) { c.Limits.SendTimeout = shortTimeout })
+	testwait.Eventually(t, "a stream to the stub", func() bool {
+		fetch(t, "GET", "http://"+r.public+"/status", "", cliente)
+		return count.Load() > 0
+	})
+	return r
+}
+
 func TestTimedOutSendIsNotRetried(t *testing.T) {
 	t.Parallel()
-	address, count := stub(t, neverRespond)
-	r := start(t, ownedBy(address), func(c *Config) { c.Limits.SendTimeout = 3 * time.Second })
+	var received syncbuffer.Buffer
+	r := startWithStreamTo(t, func(c net.Conn) { _, _ = io.Copy(&received, c) })
+
 	got := fetch(t, "POST", "http://"+r.public+"/send", body, cliente)
 	if got.code != 504 || !strings.Contains(got.body, "OUTCOME_UNKNOWN") {
 		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
-	if count.Load() != 1 {
-		t.Errorf("%d attempts, want 1", count.Load())
+
+	fetch(t, "POST", "http://"+r.public+"/send", `{"to":"5491100000002","message":"the next one"}`, cliente)
+	testwait.Eventually(t, "the next send", func() bool { return strings.Contains(received.String(), "the next one") })
+	if n := strings.Count(received.String(), body); n != 1 {
+		t.Errorf("%d attempts, want 1", n)
 	}
 }

@@ -17,6 +17,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"go.uber.org/goleak"
+
+	"session-manager/node/lib/testwait"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -78,13 +80,13 @@ func listenEcho(t *testing.T, b Limits, errs ...error) *Listener {
 // dialFrom connects to the listener from a loopback address.
 func dialFrom(t *testing.T, l *Listener, from string) net.Conn {
 	t.Helper()
-	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(from)}, Timeout: 20 * time.Second}
+	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(from)}, Timeout: testwait.Timeout}
 	c, err := d.Dial("tcp", l.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = c.Close() })
-	_ = c.SetDeadline(time.Now().Add(20 * time.Second))
+	_ = c.SetDeadline(time.Now().Add(testwait.Timeout))
 	return c
 }
 
@@ -159,7 +161,7 @@ func TestBusySourceDoesNotBlockOthers(t *testing.T) {
 	defer talking.Wait()
 	defer close(stop)
 	served := make(chan struct{}, 2*maxConns)
-	for range 2 * maxConns { // none is ever quiet, so none is evicted
+	for i := range 2 * maxConns { // none is ever quiet, so none is evicted
 		c := dialFrom(t, l, "127.0.0.1")
 		talking.Go(func() {
 			for first := true; checkEcho(c) == nil; first = false {
@@ -173,13 +175,12 @@ func TestBusySourceDoesNotBlockOthers(t *testing.T) {
 				}
 			}
 		})
-	}
-	for range perSource {
-		<-served
+		if i < perSource {
+			<-served // a connection that has sent nothing would be evicted for those that follow
+		}
 	}
 	for range maxConns - perSource {
 		c := dialFrom(t, l, "127.0.0.2")
-		_ = c.SetDeadline(time.Now().Add(10 * time.Second))
 		for range 3 {
 			if err := checkEcho(c); err != nil {
 				t.Fatalf("another source: %v", err)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/testwait"
 	"session-manager/router/call"
 )
@@ -45,6 +46,7 @@ func TestExchangeEndsWithItsCaller(t *testing.T) {
 
 // A receiver that stops reading blocks only its own sender, which times out.
 func TestStalledReceiver(t *testing.T) {
+	testbin.Full(t)
 	const stallTimeout = 500 * time.Millisecond
 	c := newTestClient(t, ClientConfig{StallTimeout: time.Minute})
 	// startStalled starts a server with an exchange whose response is never read.

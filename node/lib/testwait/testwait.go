@@ -3,6 +3,8 @@ package testwait
 
 import (
 	"database/sql"
+	"net"
+	"sync"
 	"testing"
 	"time"
 )
@@ -39,6 +41,32 @@ func Within(t testing.TB, timeout time.Duration, description string, condition f
 		}
 		time.Sleep(min(max(waited/2, minPause), maxPause))
 	}
+}
+
+// Serve runs a server in group, and returns when it accepts connections. Some servers ignore a shutdown that comes before that. The
+// test fails if serve returns an error.
+func Serve(t testing.TB, group *sync.WaitGroup, l net.Listener, serve func(net.Listener) error) {
+	started := make(chan struct{})
+	signal := sync.OnceFunc(func() { close(started) })
+
+	group.Go(func() {
+		defer signal()
+		if err := serve(&watchedListener{Listener: l, onAccept: signal}); err != nil {
+			t.Errorf("serving %s: %v", l.Addr(), err)
+		}
+	})
+	<-started
+}
+
+// watchedListener calls onAccept at the start of each Accept.
+type watchedListener struct {
+	net.Listener
+	onAccept func()
+}
+
+func (l *watchedListener) Accept() (net.Conn, error) {
+	l.onAccept()
+	return l.Listener.Accept()
 }
 
 // CloseDB closes db and waits for the connections that are in use or still opening, which db.Close doesn't. whatsmeow's goroutines outlive

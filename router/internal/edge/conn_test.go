@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"session-manager/bench/testkit/ca"
+	"session-manager/node/lib/testwait"
 )
 
 // An event client that stops reading is disconnected, even if no write is blocked.
@@ -43,7 +44,7 @@ func TestStalledClientIsDisconnected(t *testing.T) {
 		n, err = conn.Write(make([]byte, chunk))
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
-		_ = conn.SetReadDeadline(time.Now().Add(20 * time.Second))
+		_ = conn.SetReadDeadline(time.Now().Add(testwait.Timeout))
 		_, err = conn.Read(make([]byte, 1))
 	}
 	if !errors.Is(err, unix.ETIMEDOUT) {

@@ -19,6 +19,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/node/lib/fair"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/accesslog"
@@ -66,7 +67,7 @@ func startServer(t *testing.T, file *keys.File, log *accesslog.Log) *testServer 
 		if err != nil {
 			t.Fatal(err)
 		}
-		all.Go(func() { _ = serve(l) })
+		testwait.Serve(t, &all, l, serve)
 		return l.Addr().String()
 	}
 	r.address, r.trusted = listen(r.Serve), listen(r.ServeTrusted)
