@@ -14,6 +14,7 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/referee"
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
 )
 
@@ -130,6 +131,9 @@ func TestStalledDownloadReleasesTheAppStateLock(t *testing.T) {
 	t.Parallel()
 	for name, timeout := range map[string]time.Duration{"timeout": time.Second, "end of the session": time.Hour} {
 		t.Run(name, func(t *testing.T) {
+			if timeout != time.Hour {
+				testbin.Full(t) // the other downloads must finish within the timeout
+			}
 			t.Parallel()
 			fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{})
 			fx.engine.node.BlobTimeout.Set(timeout)

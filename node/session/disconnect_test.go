@@ -11,6 +11,7 @@ import (
 
 	"session-manager/bench/emulator"
 	"session-manager/bench/emulator/fault"
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
@@ -214,6 +215,7 @@ func TestPanicWhileLoadingIsContained(t *testing.T) {
 
 // The test measures the Stop budget on the real clock, so it doesn't run in parallel.
 func TestSessionEndsWithinStopBudget(t *testing.T) {
+	testbin.Full(t)
 	fx := newFixture(t)
 	fx.engine.cfg.Timing = ownership.DefaultTiming()
 	fastest := time.Hour // the fastest of several attempts counts, because the machine may stall

@@ -338,6 +338,7 @@ func TestQREventsAreTransient(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
+	start := time.Now()
 	fx.pair(acct)
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
@@ -349,7 +350,7 @@ func TestQREventsAreTransient(t *testing.T) {
 		QR      string
 		Expires time.Time `json:"expires_at"`
 	}
-	if err := json.Unmarshal(acct.log[i].Payload, &qr); err != nil || qr.QR == "" || time.Until(qr.Expires) <= 0 {
+	if err := json.Unmarshal(acct.log[i].Payload, &qr); err != nil || qr.QR == "" || !qr.Expires.After(start) {
 		t.Errorf("%+v, %v", qr, err)
 	}
 }

@@ -21,6 +21,7 @@ import (
 
 	"session-manager/bench/emulator"
 	"session-manager/bench/emulator/phone"
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 )
@@ -70,6 +71,7 @@ func (acct *fakeAccount) importedCounts(t *testing.T) (n [4]int) {
 
 // Data about people is imported from chunks of any size, regardless of the settings, and causes no events.
 func TestLargeHistoryChunkIsImported(t *testing.T) {
+	testbin.Full(t)
 	t.Parallel()
 	fx := newFixture(t)
 	acct := newFakeAccount(t)

@@ -51,38 +51,37 @@ func TestPacingDoesNotApplyToRetries(t *testing.T) {
 
 func TestPacingRespectsCallersMaxWait(t *testing.T) {
 	t.Parallel()
-	// The pace is far longer than a send takes, even on a busy machine. With jitter, the second slot is at most 1.5 paces away.
-	const pace, maxWait = 3 * time.Second, 5 * time.Second
+	// With jitter, the second turn is at most 1.5 paces away. The third is at least 2 paces away.
+	const maxWait = account.MaxSendPace * 8 / 5
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
 	s := fx.pair(acct)
-	acct.setPace(pace)
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	acct.setPace(account.MaxSendPace)
+	fx.wantSend(s, textTo(friend, "first"), nil)
+
+	const messages = 30
+	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	var sends sync.WaitGroup
-	var sent, rejected atomic.Int64
-	start := time.Now()
-	const messages = 30
+	var rejected atomic.Int64
 	for i := range messages {
+		m := textTo(friend, strconv.Itoa(i))
+		m.MaxPaceWait = maxWait
 		sends.Go(func() {
-			_, err := s.Send(ctx, account.Message{
-				To: friend, Text: strconv.Itoa(i), Key: strconv.Itoa(i), BodyHash: [32]byte{byte(i)}, MaxPaceWait: maxWait,
-			})
-			var paced *account.PacedError
-			switch {
-			case err == nil:
-				sent.Add(1)
-			case errors.As(err, &paced) && paced.Remaining > maxWait:
+			_, err := s.Send(ctx, m)
+			if paced, ok := errors.AsType[*account.PacedError](err); ok && paced.Remaining > maxWait {
 				rejected.Add(1)
-			default:
-				t.Error(err)
+			} else if err == nil || ctx.Err() == nil {
+				t.Errorf("got %v, want a rejection or a wait for the second turn", err)
 			}
 		})
 	}
+
+	fx.eventually("the rejections", func() bool { return rejected.Load() >= messages-1 })
+	cancel()
 	sends.Wait()
-	elapsed := time.Since(start)
-	if n := sent.Load(); n < 2 || n > int64(elapsed/pace)+1 || rejected.Load() == 0 || n+rejected.Load() != messages {
-		t.Errorf("%d messages were sent and %d rejected in %v", n, rejected.Load(), elapsed)
+	if n := rejected.Load(); n != messages-1 {
+		t.Errorf("%d of %d messages were rejected, want all but the one with the second turn", n, messages)
 	}
 }
 

@@ -33,7 +33,9 @@ func TestOutboxLeavesTheNextTurnToARejectedDirectSend(t *testing.T) {
 	acct.setPace(account.MaxSendPace)
 	fx.wantSend(s, queuedTo(friend, "first"), nil)
 
+	start := time.Now()
 	direct := fx.pacedFor(s, textTo(friend, "reply"))
+	direct = direct.Add(-time.Since(start)) // pacedFor may be late by the duration of the call
 	queued := fx.pacedFor(s, queuedTo(friend, "second"))
 	if lead := queued.Sub(direct); lead < time.Second { // Retry-After is rounded up to seconds
 		t.Errorf("the outbox comes back %v after the direct send", lead)

@@ -2,7 +2,6 @@ package session
 
 import (
 	"log/slog"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 )
 
 // reader is an account on a real store, which counts unread messages.
@@ -29,7 +29,7 @@ func newReader(t *testing.T) *reader {
 	r := &reader{fixture: newFixture(t)}
 	var err error
 	r.db, err = store.Open(t.Context(), store.Config{
-		URL: "sqlite:" + filepath.Join(t.TempDir(), "store.db"), Process: ownership.Process{Node: "n1", Incarnation: "1"},
+		URL: storetest.NewSQLite(t), Process: ownership.Process{Node: "n1", Incarnation: "1"},
 		Log: slog.New(slog.DiscardHandler),
 	})
 	r.must(err)

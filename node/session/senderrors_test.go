@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/bench/emulator/fault"
+	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/emulator/stanza"
 	"session-manager/node/account"
@@ -44,65 +45,37 @@ func TestSendToGroupWithoutOtherMembers(t *testing.T) {
 	}
 }
 
+// nearDeadline is the context of a request that always has just enough time left to start an attempt. It never expires, so a call that
+// returns has derived its own limit from the deadline. Package conn tests the exact times.
+type nearDeadline struct{ context.Context }
+
+func (nearDeadline) Deadline() (time.Time, bool) {
+	return time.Now().Add(conn.MinAttempt + conn.ResponseTime + shortTimeout), true
+}
+
 func TestQueuedSendsRespectRequestDeadline(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t)
 	s := fx.pair(newFakeAccount(t))
-	if _, err := s.Send(context.Background(), textTo(friend, "first contact")); err != nil {
-		t.Fatal(err)
-	}
-	// An attempt starts if MinAttempt is left, which is far longer than the delay.
-	const delay, limit = conn.MinAttempt / 4, 2 * conn.MinAttempt
-	if err := fx.emu.SetFault(fault.Fault{Kind: fault.Delay, Number: mine, DelayMS: delay.Milliseconds()}); err != nil {
-		t.Fatal(err)
-	}
-	retryIfStalled(t, func(try int) error {
-		fx.waitState(s, account.Ready) // an acknowledgement that timed out in the previous try ends the connection
-		shown := len(fx.inbox(friend))
-		ctx, cancel := context.WithTimeout(context.Background(), limit)
-		defer cancel()
-		errs := make([]error, 8)
-		var sends sync.WaitGroup
-		for i := range errs {
-			sends.Go(func() { _, errs[i] = s.Send(ctx, textTo(friend, fmt.Sprint(try, ".", i))) })
-		}
-		sends.Wait()
-		if ctx.Err() != nil {
-			return errors.New("the last send returned after the request's deadline")
-		}
-		sent := 0
-		for _, err := range errs {
-			switch {
-			case err == nil:
-				sent++
-			case !errors.Is(err, account.ErrBusy):
-				return fmt.Errorf("a send that could not start in time: got %w, want ErrBusy", err)
-			}
-		}
-		if sent == 0 || sent == len(errs) {
-			return fmt.Errorf("%d of %d were sent, want some but not all", sent, len(errs))
-		}
-		fx.eventually("the messages", func() bool { return len(fx.inbox(friend)) >= shown+sent })
-		if now := len(fx.inbox(friend)); now != shown+sent {
-			return fmt.Errorf("the phone shows %d messages, want %d: an attempt started without time to finish", now, shown+sent)
-		}
-		return nil
-	})
-}
+	fx.wantSend(s, textTo(friend, "first contact"), nil)
 
-// retryIfStalled runs a test of the product's deadlines up to five times until it passes, because the machine may stall
-// for longer than those deadlines.
-func retryIfStalled(t *testing.T, test func(try int) error) {
-	t.Helper()
-	var errs []error
-	for try := range 5 {
-		err := test(try)
-		if err == nil {
-			return
-		}
-		errs = append(errs, err)
+	fx.must(s.sender.Lock(t.Context())) // a send that waits for its acknowledgement
+	ctx := nearDeadline{testContext(t)}
+	var sends sync.WaitGroup
+	for i := range 8 {
+		sends.Go(func() {
+			if _, err := s.Send(ctx, textTo(friend, fmt.Sprint(i))); !errors.Is(err, account.ErrBusy) || ctx.Err() != nil {
+				t.Errorf("got %v with context error %v, want ErrBusy before the deadline", err, ctx.Err())
+			}
+		})
 	}
-	t.Error(errors.Join(errs...))
+	sends.Wait()
+	s.sender.Unlock()
+
+	fx.waitShown(friend, fx.mustSend(s, "last", account.Message{To: friend, Text: "last"}))
+	if n := len(fx.inbox(friend)); n != 2 {
+		t.Errorf("the phone shows %d messages, want only the first and the last", n)
+	}
 }
 
 // An attempt ends by its request's deadline, however long WhatsApp takes. None starts if too little time is left.
@@ -115,17 +88,19 @@ func TestSendAttemptRespectsRequestDeadline(t *testing.T) {
 	if _, err := s.Send(short, textTo(friend, "too late to begin")); !errors.Is(err, account.ErrBusy) {
 		t.Errorf("too little time: %v", err)
 	}
-	retryIfStalled(t, func(try int) error {
-		fx.waitState(s, account.Ready) // an acknowledgement that timed out in the previous try ends the connection
-		fx.setFault(fault.Fault{Kind: fault.LoseAck, Count: 1})
-		ctx, cancel := context.WithTimeout(context.Background(), 2*conn.MinAttempt)
-		defer cancel()
-		_, err := s.Send(ctx, textTo(friend, fmt.Sprint("not acknowledged ", try)))
-		if !errors.Is(err, ownership.ErrUnknownOutcome) || ctx.Err() != nil {
-			return fmt.Errorf("got %w with context error %w, want ErrUnknownOutcome before the deadline", err, ctx.Err())
-		}
-		return nil
+
+	fx.engine.node.AckTimeout.Set(time.Hour)
+	fx.setFault(fault.Fault{Kind: fault.LoseAck})
+	before := fx.countEvents(referee.KindMessage)
+	ctx := nearDeadline{testContext(t)}
+	var err error
+	fx.eventually("an attempt that has time to transmit its message", func() bool {
+		_, err = s.Send(ctx, textTo(friend, "not acknowledged"))
+		return errors.Is(err, ownership.ErrUnknownOutcome) || fx.countEvents(referee.KindMessage) > before
 	})
+	if !errors.Is(err, ownership.ErrUnknownOutcome) || ctx.Err() != nil {
+		t.Errorf("got %v with context error %v, want ErrUnknownOutcome before the deadline", err, ctx.Err())
+	}
 }
 
 func TestSendToUnknownRecipientsFails(t *testing.T) {

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -18,6 +17,7 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/server"
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
 	"session-manager/node/address"
 	"session-manager/node/events/chats"
@@ -34,6 +34,7 @@ import (
 	"session-manager/node/store/optouts"
 	"session-manager/node/store/purge"
 	"session-manager/node/store/settings"
+	"session-manager/node/store/storetest"
 	"session-manager/node/store/stories"
 )
 
@@ -50,7 +51,7 @@ type tenant struct {
 func (fx *fixture) twoTenants() (ours, theirs tenant) {
 	fx.t.Helper()
 	db, err := store.Open(fx.t.Context(), store.Config{
-		URL: "sqlite:" + filepath.Join(fx.t.TempDir(), "store.db"), Process: ownership.Process{Node: "n1", Incarnation: "1"},
+		URL: storetest.NewSQLite(fx.t), Process: ownership.Process{Node: "n1", Incarnation: "1"},
 		Log: slog.New(slog.DiscardHandler),
 	})
 	fx.must(err)
@@ -210,6 +211,7 @@ func (a tenant) countMessages(chat string) int {
 // An account can't distinguish another account's customer from a person that no account knows. WhatsApp throttles its
 // lookups here, so any difference would have to come from data that the accounts share.
 func TestAnAccountLearnsNothingFromAnotherAccount(t *testing.T) {
+	testbin.Full(t)
 	t.Parallel()
 	fx := newFixture(t)
 	ours, theirs := fx.twoTenants()

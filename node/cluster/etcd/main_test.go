@@ -145,7 +145,13 @@ func watch(t *testing.T, c *Client) *View {
 	t.Helper()
 	ctx, stop := context.WithCancel(context.Background())
 	t.Cleanup(stop)
-	v, err := c.Watch(ctx)
+
+	var v *View
+	var err error
+	testwait.Eventually(t, "etcd to respond within the client's timeout", func() bool {
+		v, err = c.Watch(ctx)
+		return !errors.Is(err, ErrUnreachable) && !errors.Is(err, context.DeadlineExceeded)
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -153,7 +153,6 @@ func TestViewOfASilentServer(t *testing.T) {
 	relay := newRelay(t, e.Endpoint())
 	c, direct := fastClient(t, relay.address(), 2*time.Second, quiet), patientClient(t, e.Endpoint())
 	ctx := testContext(t)
-	testwait.Eventually(t, "a connection", func() bool { return c.Ping(ctx) == nil }) // the view's first read has only 2 s
 	v := watch(t, c)
 	testwait.Eventually(t, "the view to sync", v.Synced)
 	relay.loseReplies()

@@ -57,34 +57,45 @@ func TestOutcomeOfErrors(t *testing.T) {
 	}
 }
 
-// A write whose response is lost has an unknown outcome, and reading back shows that it was applied. The retries use the
-// patient client, because a busy machine may exceed the other one's timeout.
+// A write whose response is lost has an unknown outcome, and reading back shows that it was applied.
 func TestLostReplies(t *testing.T) {
 	t.Parallel()
 	e := embedded(t)
 	relay := newRelay(t, e.Endpoint())
-	c, direct := client(t, relay.address()), patientClient(t, e.Endpoint())
+	c := patientClient(t, relay.address())
+	direct := patientClient(t, e.Endpoint())
 	ctx := testContext(t)
 	lease := grant(t, direct)
 
-	// heal waits until the client is connected again, because an unsent request doesn't have an unknown outcome.
-	heal := func() {
-		relay.heal(e.Endpoint())
-		testwait.Eventually(t, "a request to succeed", func() bool { return c.Ping(ctx) == nil })
-	}
-
-	heal()
-	relay.loseReplies()
-	_, err := c.CreateOwner(ctx, 5, lease, me)
-	wantErr(t, "create", err, ownership.ErrUnknownOutcome)
-	hasKey := func() bool {
-		_, ok, err := direct.Owner(ctx, 5)
+	revision := func() int64 {
+		_, current, err := direct.Cluster(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}
-		return ok
+		return current
 	}
-	testwait.Eventually(t, "the key to be created", hasKey)
+
+	// loseReply runs a write whose response never arrives, and gives up on it when etcd has applied it.
+	loseReply := func(what string, write func(context.Context) error) {
+		relay.heal(e.Endpoint())
+		testwait.Eventually(t, "a request to succeed", func() bool { return c.Ping(ctx) == nil })
+		relay.loseReplies()
+
+		before := revision()
+		waiting, giveUp := context.WithCancel(ctx)
+		defer giveUp()
+		result := make(chan error, 1)
+		go func() { result <- write(waiting) }()
+
+		testwait.Eventually(t, "etcd to apply "+what, func() bool { return revision() > before })
+		giveUp()
+		wantErr(t, what, <-result, ownership.ErrUnknownOutcome)
+	}
+
+	loseReply("create", func(ctx context.Context) error {
+		_, err := c.CreateOwner(ctx, 5, lease, me)
+		return err
+	})
 	created, ok, err := direct.Owner(ctx, 5)
 	if err != nil || !ok || created.Process != me || created.Lease != lease {
 		t.Fatalf("the key doesn't exist: %+v, %v, %v", created, ok, err)
@@ -93,10 +104,7 @@ func TestLostReplies(t *testing.T) {
 		t.Errorf("retried create: %d, %v; want %d", revision, err, created.Revision)
 	}
 
-	heal()
-	relay.loseReplies()
-	wantErr(t, "delete", c.DeleteOwner(ctx, 5, created.Revision), ownership.ErrUnknownOutcome)
-	testwait.Eventually(t, "the key to be deleted", func() bool { return !hasKey() })
+	loseReply("delete", func(ctx context.Context) error { return c.DeleteOwner(ctx, 5, created.Revision) })
 	// Another node creates the key meanwhile. The retried delete must not remove it.
 	other, err := direct.CreateOwner(ctx, 5, grant(t, direct), ownership.Process{Node: "n2", Incarnation: "i2"})
 	if err != nil {
@@ -109,12 +117,12 @@ func TestLostReplies(t *testing.T) {
 		t.Errorf("key of the other node: %+v, %v, %v", o, ok, err)
 	}
 
-	heal()
-	relay.loseReplies()
-	wantErr(t, "put member", c.PutMember(ctx, Member{Name: "n1", Incarnation: "i1", Lease: lease}), ownership.ErrUnknownOutcome)
-	heal()
-	relay.loseReplies()
-	wantErr(t, "create cluster", c.CreateCluster(ctx, ownership.Identity{UUID: "u", Generation: 1}), ownership.ErrUnknownOutcome)
+	loseReply("put member", func(ctx context.Context) error {
+		return c.PutMember(ctx, Member{Name: "n1", Incarnation: "i1", Lease: lease})
+	})
+	loseReply("create cluster", func(ctx context.Context) error {
+		return c.CreateCluster(ctx, ownership.Identity{UUID: "u", Generation: 1})
+	})
 	if err := direct.CreateCluster(ctx, ownership.Identity{UUID: "u", Generation: 1}); err != nil {
 		t.Errorf("retried create: %v", err)
 	}

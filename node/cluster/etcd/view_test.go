@@ -160,12 +160,7 @@ func TestViewSurvivesARestart(t *testing.T) {
 	relay := newRelay(t, e.Endpoint())
 	c := client(t, relay.address())
 	ctx := testContext(t)
-	watch, stop := context.WithCancel(ctx)
-	defer stop()
-	v, err := c.Watch(watch)
-	if err != nil {
-		t.Fatal(err)
-	}
+	v := watch(t, c)
 	direct := patientClient(t, e.Endpoint())
 	relay.cut()
 	lease := grant(t, direct)

@@ -18,6 +18,8 @@ import (
 	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/types"
 	"google.golang.org/protobuf/proto"
+
+	"session-manager/node/lib/testwait"
 )
 
 // compress compresses a chunk as a phone does.
@@ -157,7 +159,7 @@ func FuzzRead(f *testing.F) {
 		var got []string
 		start := time.Now()
 		_ = collector(&got).Read(t.Context(), compress(t, plain))
-		if took := time.Since(start); took > 10*time.Second {
+		if took := time.Since(start); took > testwait.Timeout {
 			t.Error(took)
 		}
 	})
