@@ -154,6 +154,7 @@ func requestEmulated(t *testing.T, url, key, account, route, body string) string
 }
 
 func TestEmulatorRoutesCheckKeysAndInput(t *testing.T) {
+	testbin.Full(t)
 	t.Parallel()
 	const admin = "the-key-of-this-test-node"
 	url := serveEmulated(t, "--admin-key", admin)

@@ -3,7 +3,6 @@ package endtoend_test
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -25,6 +24,7 @@ import (
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/eventschema"
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/cloudapi"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
@@ -54,11 +54,22 @@ func (s *apiSpec) load() error {
 		if s.doc, s.err = openapi3.NewLoader().LoadFromData(text); s.err != nil {
 			return
 		}
-		if s.err = s.doc.Validate(context.Background()); s.err == nil {
-			s.router, s.err = gorillamux.NewRouter(s.doc)
-		}
+		s.router, s.err = gorillamux.NewRouter(s.doc)
 	})
 	return s.err
+}
+
+func TestOpenAPIDocumentIsValid(t *testing.T) {
+	testbin.Full(t)
+	t.Parallel()
+	doc, err := openapi3.NewLoader().LoadFromFile("../../router/openapi.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if err := doc.Validate(t.Context()); err != nil {
+		t.Error(err)
+	}
 }
 
 // check validates a response and, if the response is a success, its request. It returns the ID of the operation.

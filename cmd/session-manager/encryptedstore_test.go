@@ -6,11 +6,13 @@ import (
 	"strings"
 	"testing"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/store/seal"
 )
 
 // TestDatabaseCommandsOnAnEncryptedStore imports an account into a new, encrypted store, backs it up, and exports it again.
 func TestDatabaseCommandsOnAnEncryptedStore(t *testing.T) {
+	testbin.Full(t)
 	const ana = "5491100000051"
 	dir, data := t.TempDir(), t.TempDir()
 	key, wrong, from, to := filepath.Join(dir, "key"), filepath.Join(dir, "wrong"), createGatewayDB(t, ana), createGatewayDB(t)

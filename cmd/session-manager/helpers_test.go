@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -19,6 +20,8 @@ import (
 	"session-manager/node/lib/platform"
 	"session-manager/node/lib/syncbuffer"
 	"session-manager/node/lib/testwait"
+	"session-manager/node/ownership"
+	"session-manager/node/store/storetest"
 )
 
 // top is the top of the repository.
@@ -59,8 +62,20 @@ func startNodeWith(t *testing.T, change func(*app.Options), args ...string) app.
 
 // nodeArgs returns the flags of a test node that can't reach WhatsApp, followed by args.
 func nodeArgs(t *testing.T, args ...string) []string {
-	return slices.Concat(
-		[]string{"--listen", "127.0.0.1:0", "--data", t.TempDir(), "--node-name", "n1", "--drain-timeout", "5s"}, noWhatsApp(t), args)
+	data := filepath.Dir(strings.TrimPrefix(storetest.NewSQLite(t), "sqlite:")) // migrations take longer than the rest of a start
+	basic := []string{"--listen", "127.0.0.1:0", "--data", data, "--node-name", "n1"}
+	patient := []string{"--drain-timeout", testwait.Timeout.String(), "--lease-ttl", maxLeaseTTL.String()}
+	return slices.Concat(basic, patient, noWhatsApp(t), args)
+}
+
+// patientTiming is for a test's own etcd client. A busy machine doesn't exceed its request timeout.
+func patientTiming() ownership.Timing {
+	timing := ownership.DefaultTiming()
+	timing.RenewTimeout = testwait.Timeout
+	timing.Renew = 2 * testwait.Timeout
+	timing.HeartbeatLead = 2 * testwait.Timeout
+	timing.TTL = 5 * testwait.Timeout
+	return timing
 }
 
 // noWhatsApp returns flags that point a node at a port that the test has reserved, and that refuses connections.

@@ -53,7 +53,7 @@ func TestMigrateRejectsAStoreThatIsOlderThanTheLocalEtcd(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	client, err := etcd.Open(etcd.Config{Local: authority, Timing: ownership.DefaultTiming(), Log: log})
+	client, err := etcd.Open(etcd.Config{Local: authority, Timing: patientTiming(), Log: log})
 	if err != nil {
 		t.Fatal(err)
 	}

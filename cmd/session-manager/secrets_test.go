@@ -13,7 +13,6 @@ import (
 	"session-manager/cmd/session-manager/internal/app"
 	"session-manager/node/cluster/etcd"
 	"session-manager/node/lib/testwait"
-	"session-manager/node/ownership"
 )
 
 // peerStatus returns the status with which a peer port responds to an unauthenticated request.
@@ -62,7 +61,7 @@ func TestNodesAgreeOnSecretThroughEtcd(t *testing.T) {
 	if got := peerStatus(t, addrs.Peer); got != http.StatusForbidden {
 		t.Errorf("the peer port returned %d, want 403", got)
 	}
-	c, err := etcd.Open(etcd.Config{Endpoints: []string{endpoint}, Timing: ownership.DefaultTiming(), Log: slog.New(slog.DiscardHandler)})
+	c, err := etcd.Open(etcd.Config{Endpoints: []string{endpoint}, Timing: patientTiming(), Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}

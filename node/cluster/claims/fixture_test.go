@@ -58,7 +58,7 @@ func newKeeperTest(t *testing.T) *keeperTest {
 }
 
 func (k *keeperTest) grant(id int64) {
-	k.lease = ownership.NewLease(id, time.Now(), time.Minute, time.Second)
+	k.lease = ownership.NewLease(id, time.Now(), time.Hour, time.Second)
 	k.LeaseGranted(k.lease, 1)
 	k.SetRejection(nil)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"path/filepath"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"session-manager/node/store"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/purge"
+	"session-manager/node/store/storetest"
 )
 
 // fakeEnds simulates the failure detector.
@@ -41,7 +41,7 @@ type takeoverTest struct {
 }
 
 func newTakeoverTest(t *testing.T, revoked bool) *takeoverTest {
-	url := "sqlite:" + filepath.Join(t.TempDir(), "store.db")
+	url := storetest.NewSQLite(t)
 	open := func(name string) *store.Store {
 		s, err := store.Open(context.Background(), store.Config{URL: url, Log: slog.New(slog.DiscardHandler),
 			Process: ownership.Process{Node: name, Incarnation: "of-" + name}})

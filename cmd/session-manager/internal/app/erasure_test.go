@@ -3,7 +3,6 @@ package app
 import (
 	"context"
 	"fmt"
-	"path/filepath"
 	"sync"
 	"testing"
 	"time"
@@ -13,11 +12,12 @@ import (
 	"session-manager/bench/emulator"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
+	"session-manager/node/store/storetest"
 	"session-manager/node/store/usage"
 )
 
 func TestReusedIDDoesNotShowTheUsageOfTheDeletedAccount(t *testing.T) {
-	f := newFixture(t, emulator.Options{}, "sqlite:"+filepath.Join(t.TempDir(), "store.db"))
+	f := newFixture(t, emulator.Options{}, storetest.NewSQLite(t))
 	must := func(err error) {
 		t.Helper()
 		if err != nil {

@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"log/slog"
-	"path/filepath"
 	"testing"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/session"
 	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 	"session-manager/node/store/usage"
 )
 
@@ -39,7 +39,7 @@ type fixture struct {
 // withFixture runs a test on an empty Postgres database and on an empty SQLite file.
 func withFixture(t *testing.T, o emulator.Options, test func(t *testing.T, f *fixture)) {
 	t.Run("postgres", func(t *testing.T) { test(t, newFixture(t, o, databases.URL(t))) })
-	t.Run("sqlite", func(t *testing.T) { test(t, newFixture(t, o, "sqlite:"+filepath.Join(t.TempDir(), "store.db"))) })
+	t.Run("sqlite", func(t *testing.T) { test(t, newFixture(t, o, storetest.NewSQLite(t))) })
 }
 
 func newFixture(t *testing.T, o emulator.Options, url string) *fixture {
