@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"os"
 	"strings"
+	"sync"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
@@ -33,14 +34,16 @@ func parseURL(text string) (*pgxpool.Config, error) {
 		if err != nil {
 			return nil, err
 		}
-		defer file.Close()
 		query += "&" + parameter + "=" + file.Name() // replaces an earlier value
 		text = base + "?" + strings.TrimPrefix(query, "&")
 	}
 	return pgxpool.ParseConfig(text)
 }
 
-// memoryFile returns an anonymous in-memory file with the given content. The file is freed when it is closed.
+// memoryFiles maps contents to their *os.File. The files stay open, because pgx reads a client certificate again at each handshake.
+var memoryFiles sync.Map
+
+// memoryFile returns an anonymous in-memory file with the given content. The caller must not close it.
 func memoryFile(content []byte) (*os.File, error) {
 	file, err := platform.MemoryFile()
 	if err != nil {
@@ -50,5 +53,10 @@ func memoryFile(content []byte) (*os.File, error) {
 		_ = file.Close()
 		return nil, err
 	}
-	return file, nil
+
+	kept, exists := memoryFiles.LoadOrStore(string(content), file)
+	if exists {
+		_ = file.Close()
+	}
+	return kept.(*os.File), nil
 }
