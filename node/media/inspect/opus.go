@@ -107,6 +107,7 @@ func samples(packet []byte) int64 {
 const (
 	bars             = 64        // bars in a waveform
 	maxPacketSamples = 5760      // 120 ms
+	maxPauseSize     = 2         // bytes of a packet without sound, which encoders write during a pause (DTX)
 	maxSamplesPerBar = 48000 / 2 // samples decoded per bar: all of a recording up to 32 s, and a part of longer ones
 )
 
@@ -163,6 +164,10 @@ func (s opusStream) sumAmplitudes(in *io.SectionReader, sum *[bars]float64, coun
 		if err != nil {
 			continue
 		}
+		if len(packet) <= maxPauseSize {
+			clear(pcm[:n]) // the decoder takes a pause for a lost packet, and continues the previous sound
+		}
+
 		decoded += n
 		for i, v := range pcm[:n] { // a packet of a short recording spans several bars
 			bar := min((start+int64(i)*48000/rate)*bars/s.packets, bars-1)

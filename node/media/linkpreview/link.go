@@ -27,6 +27,7 @@ func First(text string) string {
 		if !hasScheme(link) && endsInsideName(before) {
 			continue
 		}
+		link += closingMark(link, text[at[1]:])
 		if end := strings.IndexFunc(link, endsLink); end >= 0 {
 			link = linkPattern().FindString(link[:end])
 		}
@@ -61,10 +62,20 @@ func endsLink(r rune) bool {
 	return unicode.Is(unicode.So, r) || strings.ContainsRune("，。、！？：；（）「」…", r)
 }
 
-// quotationMarks holds the opening and closing marks that linkPattern takes for a part of a link.
+// quotationMarks holds the opening and closing marks that linkPattern may take for a part of a link.
 var quotationMarks = [][2]string{
 	{"“", "”"}, {"‘", "’"}, {"„", "“"}, {"„", "”"}, {"”", "”"}, {"‚", "‘"}, {"«", "»"}, {"»", "«"}, {"‹", "›"},
 	{"『", "』"}, {"【", "】"}, {"《", "》"},
+}
+
+// closingMark returns the mark at the start of after if it closes a quotation inside the link. linkPattern omits such a final mark.
+func closingMark(link, after string) string {
+	for _, marks := range quotationMarks {
+		if strings.HasPrefix(after, marks[1]) && strings.Count(link, marks[0]) > strings.Count(link, marks[1]) {
+			return marks[1]
+		}
+	}
+	return ""
 }
 
 // trimQuotation ends a link at the mark that closes a quotation around it. A link outside a quotation may contain such marks.
