@@ -5,10 +5,12 @@ import (
 	"os"
 )
 
-// sourceDir returns the directory of package store. A test runs either there or in the directory of one of its parts.
+// sourceDir returns the directory of package store. A test runs either there or up to two levels below it.
 func sourceDir() fs.FS {
-	if _, err := os.Stat("migrations"); err == nil {
-		return os.DirFS(".")
+	for _, dir := range []string{".", ".."} {
+		if _, err := os.Stat(dir + "/migrations"); err == nil {
+			return os.DirFS(dir)
+		}
 	}
-	return os.DirFS("..")
+	return os.DirFS("../..")
 }
