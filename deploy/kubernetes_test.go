@@ -8,13 +8,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"gopkg.in/yaml.v3"
 
 	"session-manager/bench/testkit/offline"
 	"session-manager/bench/testkit/process"
 	"session-manager/bench/testkit/testbin"
+	"session-manager/node/lib/testwait"
 )
 
 // A node must start with the environment from the Kubernetes manifests and the secrets from secrets.sh. There is no
@@ -89,7 +89,7 @@ func startPod(t *testing.T, podIP string) {
 		},
 	})
 	defer p.Kill()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	must(t, p.Start(ctx))
 	if log := p.Log(); strings.Contains(log, "match no flag") {

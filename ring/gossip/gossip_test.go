@@ -19,7 +19,7 @@ import (
 
 // probeEnds is how long TestMain waits for goroutines. memberlist's Shutdown doesn't wait for a probe in flight, which
 // can take several probe intervals on a busy machine.
-const probeEnds = 10 * time.Second
+const probeEnds = testwait.Timeout
 
 func TestMain(m *testing.M) {
 	code := m.Run()
