@@ -179,7 +179,7 @@ func TestImportsOfThePureRulesAreStandardLibraryOnly(t *testing.T) {
 // The whole etcd server would add 7 MB to the binary. The node needs only the file formats, to migrate old data directories.
 func TestImportsLeaveTheEtcdServerOutOfTheBinary(t *testing.T) {
 	const server = "go.etcd.io/etcd/server/v3/"
-	formats := []string{"lease/leasepb", "storage/wal", "storage/wal/walpb"}
+	formats := []string{"internal/legacyv2", "lease/leasepb", "storage/wal", "storage/wal/walpb"}
 	for _, dep := range productPackages(t)["cmd/session-manager"].deps {
 		if part, ok := strings.CutPrefix(dep, server); ok && !slices.Contains(formats, part) {
 			t.Errorf("the binary links %s", dep)
