@@ -105,6 +105,7 @@ func TestLostDataDirectoryIsRecreated(t *testing.T) {
 	t.Parallel()
 	store := "sqlite:" + filepath.Join(t.TempDir(), "store.db")
 	for range 2 {
-		t.Run("start", func(t *testing.T) { startNodeProcess(t, "--store", store) }) // each start gets a new data directory
+		// Each start gets a new data directory, and the second one waits out the first one's lease.
+		t.Run("start", func(t *testing.T) { startNodeProcess(t, "--store", store, "--data", t.TempDir(), "--lease-ttl", "5s") })
 	}
 }
