@@ -79,6 +79,9 @@ func (r *Router) Disconnect(address string) {
 	r.relayReports(r.reports.forget(address)...)
 }
 
+// Contacted returns a channel that is closed when another node has reached the peer port.
+func (r *Router) Contacted() <-chan struct{} { return r.peerServer.Contacted() }
+
 // serveNode serves a forwarded request if this node owns the account or should acquire it. It never forwards the
 // request again.
 func (r *Router) serveNode(req *call.Request) (resp call.Response) {

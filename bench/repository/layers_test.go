@@ -67,6 +67,7 @@ var layers = [][]string{
 	// Which node owns which account.
 	{"node/cluster", "node/cluster/etcd/local", "node/cluster/etcd/etcdtest"},
 	{"node/cluster/etcd", "node/cluster/claims"},
+	{"node/cluster/health"},
 	{"node/cluster/liveness", "node/cluster/takeover", "node/cluster/internal/fake"},
 	{"node/cluster/placement", "node/cluster/liveness/livenesstest"},
 	{"node/cluster/reconcile", "node/cluster/activity"},
@@ -86,6 +87,7 @@ var layers = [][]string{
 
 	// The program.
 	{"cmd/session-manager/internal/crash", "cmd/session-manager/internal/redundancy", "cmd/session-manager/internal/selftest"},
+	{"cmd/session-manager/internal/memory"},
 	{"cmd/session-manager/internal/app"},
 	{"cmd/session-manager"},
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"session-manager/cmd/session-manager/internal/app"
+	"session-manager/cmd/session-manager/internal/memory"
 	"session-manager/node/account"
 	"session-manager/node/cluster/reconcile"
 	"session-manager/node/lib/textfile"
@@ -141,6 +142,7 @@ func (c *serveCmd) Run(ctx context.Context, s streams, unknown unknownVariables)
 	if c.AdminKey == "" && c.AdminKeyFile != "" {
 		o.Log.Info("the API and the console require the admin key, which is in a file", "file", c.AdminKeyFile)
 	}
+	memory.LimitGarbage()
 	if os.Getenv("GOGC") == "" {
 		tuneGC(ctx)
 		go releaseIdleMemory(ctx)

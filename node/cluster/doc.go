@@ -22,6 +22,7 @@
 //     creates and deletes ownership keys.
 //   - liveness keeps the node's one lease and publishes the node's state. During an etcd outage it keeps sessions running on
 //     heartbeats to the store.
+//   - health decides whether a half-working node hands its accounts over, takes no more, or only reports its fault.
 //   - takeover detects that a peer has exited, and makes a new owner wait until the former one can't be running.
 //   - placement finds an account's owner for the router, or the node that should try to become it.
 //   - reconcile runs the background loops: start accounts without an owner, rebalance, and delete old data.

@@ -49,12 +49,16 @@ type Server struct {
 	exchanges connSet
 	exchange  *http.Server
 	received  sync.Pool // of *incoming
+
+	contacted    chan struct{}
+	firstContact sync.Once
 }
 
 // NewServer returns a server for the given configuration.
 func NewServer(c ServerConfig) *Server {
 	c.StallTimeout, c.ReadTimeout = cmp.Or(c.StallTimeout, defaultStallTimeout), cmp.Or(c.ReadTimeout, time.Minute)
 	s := &Server{cfg: c, exchange: newExchangeServer(c), received: sync.Pool{New: func() any { return new(incoming) }}}
+	s.contacted = make(chan struct{})
 	s.port = &http.Server{
 		Handler: s, ReadTimeout: c.ReadTimeout, WriteTimeout: max(c.ReadTimeout, time.Minute), IdleTimeout: c.IdleTimeout,
 		MaxHeaderBytes: c.MaxHeader,
@@ -72,6 +76,9 @@ func (s *Server) Serve(l net.Listener) error { return s.port.Serve(l) }
 // Shutdown closes the listener and waits for plain HTTP requests, or until ctx is done. Streams and exchanges continue
 // until Drain.
 func (s *Server) Shutdown(ctx context.Context) error { return s.port.Shutdown(ctx) }
+
+// Contacted returns a channel that is closed when another node has opened a keep-alive connection.
+func (s *Server) Contacted() <-chan struct{} { return s.contacted }
 
 // ServeHTTP handles an upgrade or a report from another node.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -94,6 +101,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	switch r.URL.Path {
 	case alivePath:
+		s.firstContact.Do(func() { close(s.contacted) })
 		w.Header().Set(HeaderIncarnation, s.cfg.Incarnation)
 		s.hijack(w, &s.alive, func(c net.Conn) { _, _ = io.Copy(io.Discard, c) })
 	case streamPath:

@@ -15,7 +15,6 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"session-manager/node/cluster/etcd"
-	"session-manager/node/cluster/liveness"
 	"session-manager/node/ownership"
 	"session-manager/node/store/migrations"
 	"session-manager/ring/gossip"
@@ -58,7 +57,8 @@ func startFakeNode(ctx context.Context, kv *clientv3.Client, name string, seeds 
 	address := listener.Addr().String()
 	n.Member = etcd.Member{
 		Name: name, Incarnation: ulid.Make().String(), Address: address, Public: address, Gossip: n.gossip.Addr(), Lease: int64(lease.ID),
-		State: liveness.StateReady, Wire: peer.Wire, Version: migrations.Version, PeerTLS: etcd.PeerTLSNone, Lacks: etcd.LacksNothing,
+		State: etcd.StateReady, Wire: peer.Wire, Version: migrations.Version, PeerTLS: etcd.PeerTLSNone,
+		Health: etcd.Health{Lacks: etcd.LacksNothing},
 	}
 	n.ownerRecord = fmt.Sprintf(`{"node":%q,"incarnation":%q}`, name, n.Incarnation)
 	auth := &peer.Authenticator{Node: name, Address: address}

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"session-manager/node/cluster/etcd"
-	"session-manager/node/cluster/liveness"
 	"session-manager/node/ownership"
 )
 
@@ -62,9 +61,10 @@ func newHistory(self string, timing ownership.Timing, members []etcd.Member, now
 }
 
 // stateOf counts a full node as ready, because a node at its limit alternates between the two, which would displace all other entries.
+// The moment in which a new node waits to be reached is part of its join.
 func stateOf(m etcd.Member) string {
-	if m.State == liveness.StateFull {
-		return liveness.StateReady
+	if m.State == etcd.StateFull || m.State == etcd.StateResting && m.IsJoining {
+		return etcd.StateReady
 	}
 	return m.State
 }
@@ -101,7 +101,7 @@ func (h *history) memberSet(m etcd.Member, now time.Time) {
 	case !h.hasJoined() && m.Incarnation != h.self:
 	case !isKnown:
 		h.add(Joined, m, now)
-	case state != stateOf(before) && state != liveness.StateDraining: // a shutdown is listed when it ends
+	case state != stateOf(before) && state != etcd.StateDraining: // a shutdown is listed when it ends
 		h.add(Kind(state), m, now)
 	}
 }
@@ -112,7 +112,7 @@ func (h *history) memberGone(m etcd.Member, accounts []ownership.Cliente, now ti
 
 	switch {
 	case !h.hasJoined():
-	case m.State == liveness.StateDraining && len(accounts) == 0:
+	case m.State == etcd.StateDraining && len(accounts) == 0:
 		h.add(Left, m, now)
 	default:
 		h.follow(h.add(Lost, m, now), m.Incarnation, accounts)

@@ -1,6 +1,9 @@
 package claims
 
-import "errors"
+import (
+	"errors"
+	"time"
+)
 
 // ErrFull means that this node has reached its limit of accounts.
 var ErrFull = errors.New("this node is full")
@@ -11,6 +14,9 @@ type capacity struct {
 	limit int   // 0: no limit
 	err   error // ErrFull, with advice for the operator
 	full  bool
+
+	shortage error // ErrFull with advice if the node is full for a reason other than limit, or nil
+	starts   int   // how many more queued accounts may start; see AllowStarts
 }
 
 // update sets the number of accounts kept. It reports whether full has changed.
@@ -52,4 +58,42 @@ func (k *Keeper) MaxAccounts() int {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return k.capacity.limit
+}
+
+// SetShortage makes the keeper reject new and queued accounts with err, which wraps ErrFull, until it is called with nil.
+func (k *Keeper) SetShortage(err error) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+
+	if err == k.capacity.shortage {
+		return
+	}
+
+	k.capacity.shortage = err
+	if err != nil {
+		k.flush(err)
+	}
+	k.capacityChanged.Broadcast()
+}
+
+// startupTime is how long after its start a session may still allocate much of its memory.
+const startupTime = 2 * time.Second
+
+// AllowStarts lets n accounts start until the next call, including those that are still starting. Others stay in the queue. A measurement of
+// free memory doesn't include the starting accounts yet, and a failover queues hundreds at once. There is no limit before the first call.
+func (k *Keeper) AllowStarts(n int) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+
+	settled := time.Now().Add(-startupTime)
+	for _, en := range k.entries {
+		if en.lease != nil && (en.session == nil || en.startedAt.After(settled)) {
+			n--
+		}
+	}
+
+	k.capacity.starts = n
+	if k.queue.Len() > 0 {
+		k.wakeUp()
+	}
 }

@@ -133,7 +133,9 @@ func (k *Keeper) start(en *entry, token ownership.Token) {
 	hold := ownership.NewHold(k.ctx, en.cliente, token, en.lease)
 	s := k.startSession(hold)
 	k.mu.Lock()
-	en.hold, en.session = hold, s
+	en.hold = hold
+	en.session = s
+	en.startedAt = time.Now()
 	leaving := en.machine.Phase() != ownership.Running
 	close(en.started)
 	k.mu.Unlock()

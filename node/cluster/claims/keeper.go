@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"math"
 	"math/rand/v2"
 	"sync"
 	"time"
@@ -59,6 +60,7 @@ type entry struct {
 	lease     *ownership.Lease // lease that the key is attached to, even if etcd has ended it; nil: waiting in the queue
 	hold      *ownership.Hold  // from Running on
 	session   Session          // from Running on
+	startedAt time.Time        // when session was set
 	used      time.Time        // last request; zero: none since it was restored
 	createErr error            // etcd's error, if the outcome of creating the key is unknown
 	// unpairedSince is when we learned that the account isn't paired; zero: it is paired, or we don't know yet.
@@ -78,7 +80,7 @@ func New(ctx context.Context, c Config) *Keeper {
 		queue:            ownership.NewQueue(c.StartRate, time.Now()),
 		rejection:        ErrNoLease,
 		unreachableSince: time.Now(),
-		capacity:         capacity{limit: c.MaxAccounts, err: c.Full},
+		capacity:         capacity{limit: c.MaxAccounts, err: c.Full, starts: math.MaxInt},
 		unpaired: unpaired{
 			limit: c.MaxUnpaired, idleTimeout: cmp.Or(c.UnpairedIdle, defaultUnpairedIdle), paired: c.IsPaired,
 			entries: make(map[ownership.Cliente]*entry),

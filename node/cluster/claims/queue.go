@@ -50,7 +50,7 @@ func (k *Keeper) Run(ctx context.Context) {
 // for wakeUp, and a negative value to continue immediately.
 func (k *Keeper) startNext() time.Duration {
 	k.mu.Lock()
-	if k.lease == nil || k.lease.EndedAtEtcd() {
+	if k.lease == nil || k.lease.EndedAtEtcd() || k.capacity.starts <= 0 {
 		k.mu.Unlock()
 		return 0
 	}
@@ -64,6 +64,7 @@ func (k *Keeper) startNext() time.Duration {
 		k.mu.Unlock()
 		return wait
 	}
+	k.capacity.starts--
 	en := k.entries[c]
 	en.lease = k.lease
 	do := k.step(en, ownership.Acquire{Generation: k.generation})

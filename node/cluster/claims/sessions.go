@@ -1,6 +1,7 @@
 package claims
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -84,8 +85,8 @@ func (k *Keeper) entryFor(c ownership.Cliente, p ownership.Priority, paired bool
 	defer k.mu.Unlock()
 	en, ok := k.entries[c]
 	if !ok {
-		if k.rejection != nil {
-			return nil, k.rejection
+		if err := cmp.Or(k.rejection, k.capacity.shortage); err != nil {
+			return nil, err
 		}
 		if k.capacity.limit > 0 && len(k.entries) >= k.capacity.limit {
 			return nil, k.capacity.err

@@ -169,7 +169,7 @@ func TestNodeKeyMovesToTheNextLease(t *testing.T) {
 		if err := c.Revoke(ctx, former); err != nil {
 			t.Fatal(err)
 		}
-		if existing, ok, err := c.Member(ctx, "n1"); err != nil || !ok || existing != m {
+		if existing, ok, err := c.Member(ctx, "n1"); err != nil || !ok || !existing.Equal(m) {
 			t.Errorf("%+v, %v, %v; want %+v", existing, ok, err, m)
 		}
 	})

@@ -149,7 +149,7 @@ func (v *View) difference(l *listing) []Event {
 		}
 	}
 	for name, m := range l.members {
-		if v.members[name] != m {
+		if !v.members[name].Equal(m) {
 			events = append(events, Event{Kind: MemberSet, Member: m})
 		}
 	}

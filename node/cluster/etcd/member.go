@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"strings"
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
@@ -31,26 +32,24 @@ type Member struct {
 	PeerTLS PeerTLS `json:"peer_tls,omitempty"` // "": unknown
 	PeerCAs string  `json:"peer_cas,omitempty"` // fingerprints of the trusted CAs, separated by spaces
 
-	Lacks      Lack  `json:"lacks,omitempty"`       // what the node can't reach
-	LacksSince int64 `json:"lacks_since,omitempty"` // Unix time in seconds; 0: it lacks nothing
+	Flags    map[string]string `json:"flags,omitempty"`    // the policy flags, which should be the same on all nodes, by name without "--"
+	Capacity int               `json:"capacity,omitempty"` // about how many accounts the node can hold; 0: unknown
+
+	Health
 }
 
-// Lack is what a node needs for its accounts but can't reach.
-type Lack string
-
-// The values of Member.Lacks.
+// The values of Member.State.
 const (
-	LacksNothing  Lack = "nothing"
-	LacksStore    Lack = "store"
-	LacksWhatsApp Lack = "whatsapp"
-	LacksBoth     Lack = "store and whatsapp"
+	StateReady    = "ready"
+	StateFull     = "full"     // serves its accounts and takes no more
+	StateResting  = "resting"  // is unstable or hasn't been reached (rule 8), or is barred by rule 1 or a TLS mismatch
+	StateCutOff   = "cutoff"   // lacks something that other nodes have, and releases its accounts (rule 8)
+	StateDraining = "draining" // shutting down
+	StateDrained  = "drained"  // drained by an operator: has no accounts, or is releasing them
 )
 
-// Any reports whether the node is known to lack something.
-func (l Lack) Any() bool { return l != "" && l != LacksNothing }
-
-// OfWhatsApp reports whether the node is known to lack WhatsApp.
-func (l Lack) OfWhatsApp() bool { return l == LacksWhatsApp || l == LacksBoth }
+// Equal reports whether two records are the same.
+func (m Member) Equal(other Member) bool { return reflect.DeepEqual(m, other) }
 
 // maxWriteAttempts limits the compare-and-set attempts on a key that changes concurrently. Only this process writes its
 // own key, so even one conflict is rare.

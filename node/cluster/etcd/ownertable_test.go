@@ -67,7 +67,7 @@ func TestFormerOwnersLastUntilReplacedOrExpired(t *testing.T) {
 			t.Errorf("account %d was replaced or released, but has the former owner %+v", c, f)
 		}
 	}
-	if got := v.Reachable(); len(got) != 1 || got[0] != member || !v.AnyFormer() {
+	if got := v.Reachable(); len(got) != 1 || !got[0].Equal(member) || !v.AnyFormer() {
 		t.Errorf("reachable: %v, any former: %v", got, v.AnyFormer())
 	}
 	v.former.record(nil, now.Add(time.Hour))

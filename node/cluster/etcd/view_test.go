@@ -25,7 +25,7 @@ func TestViewFollows(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if m, ok := v.Member("n1"); !ok || m != member {
+		if m, ok := v.Member("n1"); !ok || !m.Equal(member) {
 			t.Errorf("initial member: %+v, %v", m, ok)
 		}
 		revision, err := c.CreateOwner(ctx, 5, lease, me)

@@ -3,12 +3,15 @@ package liveness
 import (
 	"context"
 	"log/slog"
+	"net"
 	"time"
 
 	"session-manager/node/cluster/claims"
 	"session-manager/node/cluster/etcd"
+	"session-manager/node/cluster/health"
 	"session-manager/node/lib/tick"
 	"session-manager/node/ownership"
+	"session-manager/ring/gossip"
 )
 
 // Leases is the part of etcd that the leaser needs.
@@ -18,6 +21,12 @@ type Leases interface {
 	Revoke(ctx context.Context, id int64) error
 	PutMember(ctx context.Context, m etcd.Member) error
 	Member(ctx context.Context, name string) (etcd.Member, bool, error)
+}
+
+// Gossip is the set of nodes that are alive according to gossip.
+type Gossip interface {
+	Alive() []gossip.Member
+	Changed() <-chan struct{}
 }
 
 // Config holds the dependencies of a Leaser.
@@ -36,9 +45,17 @@ type Config struct {
 	Reason   *Reason                                               // why this node isn't ready
 	Metrics  *Metrics
 	Log      *slog.Logger
+
+	Health    health.Config
+	Gossip    Gossip
+	Dial      func(ctx context.Context, m etcd.Member) (net.Conn, error) // opens an authenticated connection to another process
+	Contacted <-chan struct{}                                            // closed when another node has connected to this process
 }
 
 // New returns a Leaser. It has no lease until Run is called.
 func New(c Config) *Leaser {
-	return &Leaser{Config: c, flaps: ownership.NewFlaps(c.Timing), member: c.Record, verify: make(chan struct{}, 1)}
+	return &Leaser{
+		Config: c, flaps: ownership.NewFlaps(c.Timing), member: c.Record, health: health.NewState(c.Health, time.Now()),
+		verify: make(chan struct{}, 1), writing: make(chan struct{}, 1),
+	}
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"session-manager/node/cluster/etcd"
-	"session-manager/node/cluster/liveness"
+	"session-manager/node/cluster/health"
 	"session-manager/node/cluster/liveness/livenesstest"
 )
 
@@ -17,9 +17,9 @@ var errUnreachable = errors.New("no route to host")
 // runChecks records a check of the store and of WhatsApp every second for the given duration, and lets the node decide.
 func runChecks(l *livenesstest.Node, duration time.Duration, store, whatsapp error) {
 	for end := time.Now().Add(duration); time.Now().Before(end); time.Sleep(time.Second) {
-		l.RecordStoreCheck(time.Now(), store)
-		l.RecordWhatsAppCheck(time.Now(), whatsapp)
-		l.CompareConnectivity(context.Background())
+		l.RecordCheck(health.Store, time.Now(), store)
+		l.RecordCheck(health.WhatsApp, time.Now(), whatsapp)
+		l.Assess(context.Background())
 	}
 }
 
@@ -36,7 +36,7 @@ func published(t *testing.T, l *livenesstest.Node) etcd.Member {
 // general outage.
 func TestRule8CutOff(t *testing.T) {
 	node := func(name, state string, lacks etcd.Lack) etcd.Member {
-		return etcd.Member{Name: name, State: state, Lacks: lacks}
+		return etcd.Member{Name: name, State: state, Health: etcd.Health{Lacks: lacks}}
 	}
 	for name, c := range map[string]struct {
 		others          []etcd.Member
@@ -75,7 +75,7 @@ func TestRule8CutOff(t *testing.T) {
 // network.
 func TestRule8CutOffDoesNotFlap(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
-		l.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateReady, Lacks: etcd.LacksNothing}})
+		l.Others.Store(&[]etcd.Member{{Name: "n2", State: etcd.StateReady, Health: etcd.Health{Lacks: etcd.LacksNothing}}})
 		wantState := func(what, state string) {
 			t.Helper()
 			if m := published(t, l); m.State != state {
@@ -83,7 +83,7 @@ func TestRule8CutOffDoesNotFlap(t *testing.T) {
 			}
 		}
 		runChecks(l, 5*time.Second, nil, nil)
-		l.RecordStoreCheck(time.Now().Add(-time.Hour), errUnreachable) // the check started before a pause
+		l.RecordCheck(health.Store, time.Now().Add(-time.Hour), errUnreachable) // the check started before a pause
 		runChecks(l, time.Minute, nil, nil)
 		wantState("after one failure", "ready")
 		for range 5 {
@@ -96,10 +96,9 @@ func TestRule8CutOffDoesNotFlap(t *testing.T) {
 		if m := published(t, l); time.Since(time.Unix(m.LacksSince, 0)).Round(time.Second) != 50*time.Second {
 			t.Errorf("LacksSince = %v, want 50 s ago", time.Unix(m.LacksSince, 0))
 		}
-		description, why := l.LackErrors()
-		if description == nil || !strings.Contains(description.Error(), "no connection to the database since") ||
-			!errors.Is(why, errUnreachable) {
-			t.Errorf("description: %v (%v)", description, why)
+		if v := l.Verdict(); !strings.Contains(v.Summary, "no connection to the database since") ||
+			strings.Contains(v.Summary, errUnreachable.Error()) || !strings.Contains(v.Findings[0].Message, errUnreachable.Error()) {
+			t.Errorf("got %+v, want the cause in the finding, but not in the public summary", v)
 		}
 		runChecks(l, 50*time.Second, nil, nil)
 		wantState("soon after its return", "cutoff")
@@ -116,11 +115,11 @@ func TestRule8CutOffDoesNotFlap(t *testing.T) {
 // Without etcd no account can move, and the node's view of the others is old.
 func TestRule8NoCutOffWithoutEtcd(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
-		l.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateReady, Lacks: etcd.LacksNothing}})
+		l.Others.Store(&[]etcd.Member{{Name: "n2", State: etcd.StateReady, Health: etcd.Health{Lacks: etcd.LacksNothing}}})
 		runChecks(l, 5*time.Second, nil, nil)
 		l.CutEtcd(true)
 		runChecks(l, 2*time.Minute, nil, errUnreachable)
-		if isCutOff, _ := l.CutOff(); isCutOff {
+		if l.Verdict().IsCutOff {
 			t.Error("the node counts as cut off")
 		}
 	})
@@ -129,12 +128,12 @@ func TestRule8NoCutOffWithoutEtcd(t *testing.T) {
 // Accounts that found no room elsewhere don't return to a node that can't run them.
 func TestRule8CutOffWhileOthersAreFull(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
-		l.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateReady, Lacks: etcd.LacksNothing}})
+		l.Others.Store(&[]etcd.Member{{Name: "n2", State: etcd.StateReady, Health: etcd.Health{Lacks: etcd.LacksNothing}}})
 		runChecks(l, 50*time.Second, errUnreachable, nil)
-		l.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateFull, Lacks: etcd.LacksNothing}})
+		l.Others.Store(&[]etcd.Member{{Name: "n2", State: etcd.StateFull, Health: etcd.Health{Lacks: etcd.LacksNothing}}})
 		runChecks(l, 10*time.Second, errUnreachable, nil)
-		if isCutOff, hasTarget := l.CutOff(); !isCutOff || hasTarget {
-			t.Errorf("cut off: %v, has a target: %v", isCutOff, hasTarget)
+		if v := l.Verdict(); !v.IsCutOff || len(v.Targets) > 0 {
+			t.Errorf("cut off: %v, targets: %v", v.IsCutOff, v.Targets)
 		}
 	})
 }
@@ -142,10 +141,10 @@ func TestRule8CutOffWhileOthersAreFull(t *testing.T) {
 // After a general outage, nodes take accounts again immediately.
 func TestRule8NoDelayAfterGeneralOutage(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
-		l.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateReady, Lacks: etcd.LacksStore}})
+		l.Others.Store(&[]etcd.Member{{Name: "n2", State: etcd.StateReady, Health: etcd.Health{Lacks: etcd.LacksStore}}})
 		runChecks(l, time.Minute, errUnreachable, nil)
 		runChecks(l, 2*time.Second, nil, nil)
-		if m := published(t, l); m.State != liveness.StateReady || m.Lacks != etcd.LacksNothing || m.LacksSince != 0 {
+		if m := published(t, l); m.State != etcd.StateReady || m.Lacks != etcd.LacksNothing || m.LacksSince != 0 {
 			t.Errorf("published %+v", m)
 		}
 	})
@@ -154,7 +153,7 @@ func TestRule8NoDelayAfterGeneralOutage(t *testing.T) {
 // A node that never reached WhatsApp notices before it has accounts.
 func TestRule8CutOffFromTheStart(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
-		l.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateReady, Lacks: etcd.LacksNothing}})
+		l.Others.Store(&[]etcd.Member{{Name: "n2", State: etcd.StateReady, Health: etcd.Health{Lacks: etcd.LacksNothing}}})
 		runChecks(l, time.Second, nil, errUnreachable)
 		if m := published(t, l); m.Lacks != etcd.LacksWhatsApp {
 			t.Errorf("published lacks = %q, want whatsapp", m.Lacks)
@@ -169,7 +168,7 @@ func TestStateIsPublishedAgain(t *testing.T) {
 		l.SetDrained(context.Background(), true)
 		l.Etcd.SetCut(false)
 		l.Publish(context.Background())
-		if m := published(t, l); m.State != liveness.StateDrained {
+		if m := published(t, l); m.State != etcd.StateDrained {
 			t.Errorf("published state = %q, want drained", m.State)
 		}
 	})

@@ -10,20 +10,9 @@ import (
 
 	"session-manager/node/cluster/claims"
 	"session-manager/node/cluster/etcd"
+	"session-manager/node/cluster/health"
 	"session-manager/node/lib/notify"
 	"session-manager/node/ownership"
-)
-
-// Member states, as published in nodes/<name>.
-const (
-	StateReady   = "ready"
-	StateFull    = "full"    // serves its accounts and takes no more
-	StateResting = "resting" // lost its lease too often (rule 8), or is barred by rule 1 or a TLS mismatch
-	// StateCutOff means that the node can't reach the store or WhatsApp while others can (rule 8). It releases its
-	// accounts.
-	StateCutOff   = "cutoff"
-	StateDraining = "draining" // shutting down
-	StateDrained  = "drained"  // drained by an operator: has no accounts, or is releasing them
 )
 
 var (
@@ -33,7 +22,9 @@ var (
 	ErrBarred = errors.New("this node is not accepting accounts")
 	// ErrFlapping means that this node has lost its lease too often and takes no accounts for a while (rule 8).
 	ErrFlapping = errors.New("this node lost its lease too often and is temporarily not accepting accounts")
-	errCutOff   = errors.New("it cannot reach the database or WhatsApp, but other nodes can")
+	errCutOff   = errors.New("it fails a health check that other nodes pass")
+	errResting  = errors.New("it has crashed repeatedly, or no other node has reached it yet")
+	errNoMemory = fmt.Errorf("%w: it has no memory for another account; add memory or nodes", claims.ErrFull)
 )
 
 // Leaser obtains and renews this node's lease. When the lease expires, the Leaser stops everything on it, and only then
@@ -42,6 +33,8 @@ var (
 type Leaser struct {
 	Config
 	renewalErr Reason // why etcd doesn't vouch for this node while the store does
+
+	admitting sync.Mutex // held while the state is read and passed to the keeper, so that an older one can't arrive last
 
 	mu          sync.Mutex // guards the fields below, except held
 	flaps       *ownership.Flaps
@@ -52,13 +45,16 @@ type Leaser struct {
 	tlsMismatch error  // why this node and the others can't reach each other, or nil
 	peerCAs     string // to publish
 	full        bool   // this node is at its limit of accounts
+	capacity    int    // to publish
 	drained     bool   // an operator has drained this node
-	reach       reach
+	health      *health.State
+	verdict     health.Verdict
 	unrevoked   []int64 // old leases that still have to be revoked, because etcd didn't respond
 
 	held      atomic.Pointer[ownership.Lease]
 	responded notify.Change  // signaled when etcd has renewed or ended the lease
 	verify    chan struct{}  // capacity 1: signals that etcd may have ended the lease
+	writing   chan struct{}  // capacity 1: held while the record is written, so that an older one can't land last
 	workers   sync.WaitGroup // heartbeat loops, and moves to the next lease
 }
 
@@ -120,6 +116,13 @@ func (l *Leaser) granted(ctx context.Context, lease *ownership.Lease, generation
 		l.Reason.Set(nil)
 	}
 	l.Log.Info("lease granted", "lease", lease.ID(), "generation", generation)
+
+	l.mu.Lock()
+	wasJoining := l.member.IsJoining
+	l.mu.Unlock()
+	if wasJoining { // a peer may have reached this node before there was a lease to publish that under
+		l.workers.Go(func() { l.Publish(ctx) })
+	}
 }
 
 func (l *Leaser) request(ctx context.Context) (*ownership.Lease, int64, error) {
@@ -142,6 +145,7 @@ func (l *Leaser) request(ctx context.Context) (*ownership.Lease, int64, error) {
 		return nil, 0, fmt.Errorf("request an etcd lease: %w", err)
 	}
 	lease := ownership.NewLease(leaseID, sent, granted, l.Timing.Margin)
+	l.compareWithOthers()
 	if err := l.putMember(ctx, leaseID); err != nil {
 		l.revoke(leaseID)
 		return nil, 0, err

@@ -143,7 +143,7 @@ func TestRule8NodeRestsAfterThreeLosses(t *testing.T) {
 			time.Sleep(3 * time.Second)
 		}
 		m, _, _ := l.Etcd.Member(context.Background(), "n1")
-		if m.State != liveness.StateResting {
+		if m.State != etcd.StateResting {
 			t.Errorf("state %q", m.State)
 		}
 		if _, _, err := l.Keeper.Session(context.Background(), 5, ownership.Urgent); !errors.Is(err, liveness.ErrFlapping) {
@@ -151,7 +151,7 @@ func TestRule8NodeRestsAfterThreeLosses(t *testing.T) {
 		}
 		time.Sleep(2 * l.Timing.FlapUnit)
 		l.Publish(context.Background())
-		if m, _, _ := l.Etcd.Member(context.Background(), "n1"); m.State != liveness.StateReady {
+		if m, _, _ := l.Etcd.Member(context.Background(), "n1"); m.State != etcd.StateReady {
 			t.Errorf("state %q after its rest", m.State)
 		}
 	})
@@ -175,7 +175,7 @@ func TestRule13FailoversDoNotMakeANodeRest(t *testing.T) {
 func TestNodeDoesNotRestIfNoOtherIsReady(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		l.Others.Store(&[]etcd.Member{
-			{Name: "n1", State: liveness.StateReady}, {Name: "n2", State: liveness.StateResting}, {Name: "n3", State: liveness.StateDraining}})
+			{Name: "n1", State: etcd.StateReady}, {Name: "n2", State: etcd.StateResting}, {Name: "n3", State: etcd.StateDraining}})
 		for range 4 {
 			l.Etcd.Mu.Lock()
 			last := l.Etcd.Next
@@ -185,9 +185,9 @@ func TestNodeDoesNotRestIfNoOtherIsReady(t *testing.T) {
 		}
 		l.Own(t, 5)
 		// When another node becomes ready, this one stays ready, because its rest has ended.
-		l.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateReady}})
+		l.Others.Store(&[]etcd.Member{{Name: "n2", State: etcd.StateReady}})
 		l.Publish(context.Background())
-		if m, _, _ := l.Etcd.Member(context.Background(), "n1"); m.State != liveness.StateReady {
+		if m, _, _ := l.Etcd.Member(context.Background(), "n1"); m.State != etcd.StateReady {
 			t.Errorf("state %q", m.State)
 		}
 	})
@@ -197,7 +197,7 @@ func TestDrainingNodeTakesNothing(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		s := l.Own(t, 5)
 		l.Drain(context.Background())
-		if m, _, _ := l.Etcd.Member(context.Background(), "n1"); m.State != liveness.StateDraining {
+		if m, _, _ := l.Etcd.Member(context.Background(), "n1"); m.State != etcd.StateDraining {
 			t.Errorf("state %q", m.State)
 		}
 		if _, _, err := l.Keeper.Session(context.Background(), 6, ownership.Urgent); !errors.Is(err, ownership.ErrDraining) {

@@ -15,14 +15,19 @@ import (
 // putMember writes this node's key under the lease. If an earlier incarnation still has the key, putMember first
 // revokes its lease (rule 14). That process must have exited, since this one holds the lock on the data directory.
 func (l *Leaser) putMember(ctx context.Context, lease int64) error {
-	l.endRestIfAlone()
-	l.comparePeerTLS()
-	l.compareConnectivity(time.Now())
+	select {
+	case l.writing <- struct{}{}:
+		defer func() { <-l.writing }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+
 	l.mu.Lock()
 	l.member = l.currentRecord()
 	l.member.Lease = lease
 	member := l.member
 	l.mu.Unlock()
+
 	err := l.Etcd.PutMember(ctx, member)
 	if !errors.Is(err, etcd.ErrNameTaken) {
 		return err
@@ -124,11 +129,22 @@ func (l *Leaser) SetDrained(ctx context.Context, drain bool) (changed bool) {
 	return true
 }
 
+// SetCapacity sets about how many accounts this node can hold. It ignores a change of less than a tenth, because every new record makes all
+// nodes sweep.
+func (l *Leaser) SetCapacity(accounts int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	if change := accounts - l.capacity; 10*max(change, -change) >= l.capacity {
+		l.capacity = accounts
+	}
+}
+
 // endRestIfAlone ends this node's rest if no other node takes accounts. A node rests to leave accounts to more stable
 // nodes, but an unstable owner is better than none.
 func (l *Leaser) endRestIfAlone() {
 	for _, m := range l.Members() {
-		if m.Name != l.Record.Name && m.State == StateReady {
+		if m.Name != l.Record.Name && m.State == etcd.StateReady {
 			return
 		}
 	}
@@ -142,11 +158,16 @@ func (l *Leaser) endRestIfAlone() {
 		"check load, clock and network to etcd")
 }
 
-// Publish updates the keeper's admission and nodes/<name> to this node's current state.
-func (l *Leaser) Publish(ctx context.Context) {
+// compareWithOthers updates the parts of this node's state that depend on the other nodes.
+func (l *Leaser) compareWithOthers() {
 	l.endRestIfAlone()
 	l.comparePeerTLS()
-	l.compareConnectivity(time.Now())
+	l.assess()
+}
+
+// Publish updates the keeper's admission and nodes/<name> to this node's current state.
+func (l *Leaser) Publish(ctx context.Context) {
+	l.compareWithOthers()
 	full := l.Keeper.Full()
 	l.mu.Lock()
 	l.full = full
@@ -157,7 +178,7 @@ func (l *Leaser) Publish(ctx context.Context) {
 		return // the key under the next lease will have the new state
 	}
 	l.mu.Lock()
-	changed := l.member != l.currentRecord()
+	changed := !l.member.Equal(l.currentRecord())
 	l.mu.Unlock()
 	if !changed {
 		return
@@ -174,19 +195,33 @@ func (l *Leaser) Publish(ctx context.Context) {
 
 // updateAdmission makes the keeper accept or reject accounts.
 func (l *Leaser) updateAdmission() {
+	l.admitting.Lock()
+	defer l.admitting.Unlock()
+
 	l.mu.Lock()
-	state, barred := l.state(), cmp.Or(l.barred, l.tlsMismatch)
+	state := l.state()
+	barred := cmp.Or(l.barred, l.tlsMismatch)
+	verdict := l.verdict
 	l.mu.Unlock()
+
+	if verdict.IsFull {
+		l.Keeper.SetShortage(errNoMemory)
+	} else {
+		l.Keeper.SetShortage(nil)
+	}
+
 	switch {
-	case state == StateDraining, state == StateDrained:
+	case state == etcd.StateDraining, state == etcd.StateDrained:
 		l.Keeper.SetRejection(ownership.ErrDraining)
 	case l.held.Load() == nil:
 		l.Keeper.SetRejection(claims.ErrNoLease)
 	case barred != nil:
 		l.Keeper.SetRejection(fmt.Errorf("%w: %w", ErrBarred, barred))
-	case state == StateResting:
+	case state == etcd.StateResting && verdict.IsResting:
+		l.Keeper.SetRejection(fmt.Errorf("%w: %w", ErrBarred, errResting))
+	case state == etcd.StateResting:
 		l.Keeper.SetRejection(ErrFlapping)
-	case state == StateCutOff:
+	case state == etcd.StateCutOff:
 		l.Keeper.SetRejection(fmt.Errorf("%w: %w", ErrBarred, errCutOff))
 	default:
 		l.Keeper.SetRejection(nil)
@@ -196,7 +231,10 @@ func (l *Leaser) updateAdmission() {
 // currentRecord returns this node's record as it should be published. The caller holds l.mu.
 func (l *Leaser) currentRecord() etcd.Member {
 	m := l.member
-	m.State, m.PeerCAs, m.Lacks, m.LacksSince = l.state(), l.peerCAs, l.reach.lacks, l.reach.since
+	m.State = l.state()
+	m.PeerCAs = l.peerCAs
+	m.Capacity = l.capacity
+	m.Health = l.verdict.Health
 	return m
 }
 
@@ -204,17 +242,19 @@ func (l *Leaser) currentRecord() etcd.Member {
 func (l *Leaser) state() string {
 	switch {
 	case l.draining:
-		return StateDraining
+		return etcd.StateDraining
 	case l.drained:
-		return StateDrained
+		return etcd.StateDrained
 	case l.barred != nil, l.tlsMismatch != nil, !l.flaps.CanAcquire(time.Now()):
-		return StateResting
-	case l.reach.cutOff:
-		return StateCutOff
-	case l.full:
-		return StateFull
+		return etcd.StateResting
+	case l.verdict.IsCutOff:
+		return etcd.StateCutOff
+	case l.verdict.IsResting:
+		return etcd.StateResting
+	case l.full, l.verdict.IsFull:
+		return etcd.StateFull
 	}
-	return StateReady
+	return etcd.StateReady
 }
 
 // Unusable reports whether this node should get no requests, because only an operator can help: etcd has lost the cluster's data, or

@@ -1,11 +1,9 @@
 package liveness
 
 import (
-	"strings"
-
 	"github.com/prometheus/client_golang/prometheus"
 
-	"session-manager/node/cluster/etcd"
+	"session-manager/node/cluster/health"
 )
 
 // Metrics counts renewals and losses of this node's lease.
@@ -15,6 +13,7 @@ type Metrics struct {
 	polls      *prometheus.CounterVec // by outcome
 	failovers  prometheus.Counter
 	cutOff     *prometheus.GaugeVec // by what this node lacks
+	findings   *prometheus.GaugeVec // by check
 }
 
 // NewMetrics registers the metrics.
@@ -32,19 +31,27 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		cutOff: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "session_manager_cut_off",
 			Help: "1 if this node cannot reach the database or WhatsApp and has left its accounts to other nodes, otherwise 0."}, []string{"from"}),
+		findings: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "session_manager_health_check_failing",
+			Help: "1 if this node fails the health check, otherwise 0. The findings in /cluster have the cause."}, []string{"check"}),
 	}
-	r.MustRegister(m.renewals, m.leasesLost, m.polls, m.failovers, m.cutOff)
-	m.setCutOff(etcd.LacksNothing, false)
+	r.MustRegister(m.renewals, m.leasesLost, m.polls, m.failovers, m.cutOff, m.findings)
+	m.setVerdict(health.Verdict{})
 	return m
 }
 
-// setCutOff sets the gauge for each thing that a node may lack.
-func (m *Metrics) setCutOff(lacks etcd.Lack, isCutOff bool) {
-	for _, from := range []etcd.Lack{etcd.LacksStore, etcd.LacksWhatsApp} {
+func (m *Metrics) setVerdict(v health.Verdict) {
+	set := func(gauge *prometheus.GaugeVec, check health.Check, applies bool) {
 		value := 0.0
-		if isCutOff && strings.Contains(string(lacks), string(from)) {
+		if applies && hasFinding(v, string(check)) {
 			value = 1
 		}
-		m.cutOff.WithLabelValues(string(from)).Set(value)
+		gauge.WithLabelValues(string(check)).Set(value)
 	}
+
+	for _, check := range health.Checks() {
+		set(m.findings, check, true)
+	}
+	set(m.cutOff, health.Store, v.IsCutOff)
+	set(m.cutOff, health.WhatsApp, v.IsCutOff)
 }

@@ -20,7 +20,7 @@ var ErrPeerTLS = errors.New("this node's peer TLS settings (--peer-tls, --peer-t
 // nodes with the same view of etcd agree on the result. A node with an unknown setting is compatible with all.
 func TLSMismatches(members []etcd.Member) (mismatched []etcd.Member) {
 	members = slices.DeleteFunc(slices.Clone(members), func(m etcd.Member) bool {
-		return m.PeerTLS.Step() < 0 || m.State == StateDraining || m.State == StateDrained
+		return m.PeerTLS.Step() < 0 || m.State == etcd.StateDraining || m.State == etcd.StateDrained
 	})
 	slices.SortFunc(members, func(a, b etcd.Member) int { return cmp.Compare(a.Incarnation, b.Incarnation) }) // a ULID begins with its time
 	var largest []etcd.Member
@@ -34,7 +34,7 @@ func TLSMismatches(members []etcd.Member) (mismatched []etcd.Member) {
 			}
 		}
 	}
-	return slices.DeleteFunc(members, func(m etcd.Member) bool { return slices.Contains(largest, m) })
+	return slices.DeleteFunc(members, func(m etcd.Member) bool { return slices.ContainsFunc(largest, m.Equal) })
 }
 
 // authorities returns the certificate authorities that a group of nodes at steps low and low+1 may share. If the group
@@ -53,13 +53,13 @@ func authorities(members []etcd.Member, low int) []string {
 
 // comparePeerTLS checks whether this node's TLS settings are compatible with the majority.
 func (l *Leaser) comparePeerTLS() {
-	others := slices.DeleteFunc(slices.Clone(l.Members()), func(m etcd.Member) bool { return m.Name == l.Record.Name })
+	others := l.others()
 	self := l.Record
 	if l.PeerCAs != nil {
 		self.PeerCAs = l.PeerCAs()
 	}
 	var mismatch error
-	if slices.Contains(TLSMismatches(append(others, self)), self) {
+	if slices.ContainsFunc(TLSMismatches(append(others, self)), self.Equal) {
 		var settings []string
 		for _, m := range others {
 			settings = append(settings, fmt.Sprintf("%s: %s", m.Name, cmp.Or(m.PeerTLS, "unknown")))

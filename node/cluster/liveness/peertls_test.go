@@ -35,7 +35,7 @@ func TestTLSMismatchesBySetting(t *testing.T) {
 			var members []etcd.Member
 			for n, s := range row.settings {
 				at := string(rune('a' + n))
-				members = append(members, etcd.Member{Name: at, Incarnation: at, PeerTLS: s, State: liveness.StateReady})
+				members = append(members, etcd.Member{Name: at, Incarnation: at, PeerTLS: s, State: etcd.StateReady})
 			}
 			slices.Reverse(members)
 			var got []string
@@ -48,8 +48,8 @@ func TestTLSMismatchesBySetting(t *testing.T) {
 		})
 	}
 	leaving := []etcd.Member{
-		{Name: "a", PeerTLS: none, State: liveness.StateDraining}, {Name: "b", PeerTLS: none, State: liveness.StateDrained},
-		{Name: "c", PeerTLS: require, State: liveness.StateReady}}
+		{Name: "a", PeerTLS: none, State: etcd.StateDraining}, {Name: "b", PeerTLS: none, State: etcd.StateDrained},
+		{Name: "c", PeerTLS: require, State: etcd.StateReady}}
 	if got := liveness.TLSMismatches(leaving); len(got) > 0 {
 		t.Errorf("draining nodes displace %v", got)
 	}
@@ -86,10 +86,10 @@ func TestTLSMismatchesByAuthority(t *testing.T) {
 func TestNodeWithTLSMismatchTakesNothing(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		l.Record.PeerTLS = etcd.PeerTLSRequire // l.Record.Incarnation is "now"
-		others := []etcd.Member{{Name: "n2", Incarnation: "a", PeerTLS: etcd.PeerTLSNone, State: liveness.StateReady}}
+		others := []etcd.Member{{Name: "n2", Incarnation: "a", PeerTLS: etcd.PeerTLSNone, State: etcd.StateReady}}
 		l.Others.Store(&others)
 		l.Publish(t.Context())
-		if m, _, _ := l.Etcd.Member(t.Context(), "n1"); m.State != liveness.StateResting {
+		if m, _, _ := l.Etcd.Member(t.Context(), "n1"); m.State != etcd.StateResting {
 			t.Errorf("state %q", m.State)
 		}
 		if _, _, err := l.Keeper.Session(t.Context(), 5, ownership.Urgent); !errors.Is(err, liveness.ErrPeerTLS) {
@@ -98,7 +98,7 @@ func TestNodeWithTLSMismatchTakesNothing(t *testing.T) {
 		if err := l.Barred(); !errors.Is(err, liveness.ErrPeerTLS) || !liveness.Unusable(err) || !l.HasTLSMismatch() {
 			t.Errorf("Barred() = %v, want an ErrPeerTLS that makes the node unusable", err)
 		}
-		others = []etcd.Member{{Name: "n2", Incarnation: "a", PeerTLS: etcd.PeerTLSOffer, State: liveness.StateReady}}
+		others = []etcd.Member{{Name: "n2", Incarnation: "a", PeerTLS: etcd.PeerTLSOffer, State: etcd.StateReady}}
 		l.Others.Store(&others)
 		l.Publish(t.Context())
 		l.Own(t, 5)

@@ -44,7 +44,7 @@ func (f *fakeMembers) Members() (members []etcd.Member) {
 
 func (f *fakeMembers) Member(name string) (etcd.Member, bool) {
 	state, ok := f.states[name]
-	return etcd.Member{Name: name, State: state, Address: "at " + name, Lacks: f.lacks[name]}, ok
+	return etcd.Member{Name: name, State: state, Address: "at " + name, Health: etcd.Health{Lacks: f.lacks[name]}}, ok
 }
 
 func (f *fakeMembers) Owner(ownership.Cliente) (etcd.Owner, bool)   { return etcd.Owner{}, false }
@@ -59,7 +59,7 @@ func (f *fakeMembers) placement(changed *notify.Change) *Placement {
 }
 
 func bothReady() map[string]string {
-	return map[string]string{"n1": liveness.StateReady, "n2": liveness.StateReady}
+	return map[string]string{"n1": etcd.StateReady, "n2": etcd.StateReady}
 }
 
 // withDirectory runs a test on n1, with a directory that knows the given nodes.
@@ -135,7 +135,7 @@ func (sawNoEnds) SawExit(string) bool { return false }
 
 // Grace applies to requests, too: they go to the former owner first, and to the account's placement only afterwards.
 func TestRule7GraceAppliesToRequests(t *testing.T) {
-	states := map[string]string{"n1": liveness.StateReady}
+	states := map[string]string{"n1": etcd.StateReady}
 	withDirectory(t, states, func(t *testing.T, l *livenesstest.Node, d *Directory) {
 		n2 := ownership.Process{Node: "n2", Incarnation: "i2"}
 		last := etcd.Former{
@@ -155,7 +155,7 @@ func TestRule7GraceAppliesToRequests(t *testing.T) {
 
 // During an outage of etcd, running sessions continue, and requests for accounts without an owner fail quickly.
 func TestOnlyUnownedAccountsFailDuringEtcdOutage(t *testing.T) {
-	withDirectory(t, map[string]string{"n1": liveness.StateReady}, func(t *testing.T, l *livenesstest.Node, d *Directory) {
+	withDirectory(t, map[string]string{"n1": etcd.StateReady}, func(t *testing.T, l *livenesstest.Node, d *Directory) {
 		l.Store.With(func() { l.Store.Cut = false })
 		five := l.Own(t, 5)
 		l.CutEtcd(true)
@@ -210,14 +210,14 @@ func TestTakeoverWhileEtcdIsUnreachable(t *testing.T) {
 }
 
 func TestRequestsFailFastIfNoNodeIsReady(t *testing.T) {
-	states := map[string]string{"n1": liveness.StateResting, "n2": liveness.StateDrained}
+	states := map[string]string{"n1": etcd.StateResting, "n2": etcd.StateDrained}
 	withDirectory(t, states, func(t *testing.T, l *livenesstest.Node, d *Directory) {
 		d.checkFailFast(t, "at first", "")
 		time.Sleep(l.Timing.Failover())
 		d.checkFailFast(t, "after the time of a failover", errNoReadyNode.Error())
 		l.Keeper.SetRejection(liveness.ErrFlapping)
 		d.checkFailFast(t, "with a local reason", liveness.ErrFlapping.Error())
-		d.Records.(*fakeMembers).states["n2"] = liveness.StateReady
+		d.Records.(*fakeMembers).states["n2"] = etcd.StateReady
 		d.Placement.rebuild()
 		d.checkFailFast(t, "one node is ready", "")
 	})
@@ -254,7 +254,7 @@ func TestFailedAcquisitionFailsRequestsImmediately(t *testing.T) {
 	for code, cause := range map[*codes.Code]error{
 		codes.StoreUnavailable: fmt.Errorf("%w: read-only", account.ErrStoreUnavailable), codes.EtcdRefuses: ownership.ErrRefused,
 	} {
-		withDirectory(t, map[string]string{"n1": liveness.StateReady}, func(t *testing.T, l *livenesstest.Node, d *Directory) {
+		withDirectory(t, map[string]string{"n1": etcd.StateReady}, func(t *testing.T, l *livenesstest.Node, d *Directory) {
 			l.Keys.SetCreateError(cause)
 			start := time.Now()
 			_, _, err := d.Session(t.Context(), 51, ownership.Urgent)

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"session-manager/node/cluster/etcd"
-	"session-manager/node/cluster/liveness"
 	"session-manager/node/lib/notify"
 	"session-manager/node/ownership"
 	"session-manager/ring"
@@ -94,9 +93,9 @@ func (p *Placement) rebuild() {
 		members = append(members, m.Name+" "+m.Gossip)
 		switch {
 		case !alive[m.Name]:
-		case m.State == liveness.StateReady:
+		case m.State == etcd.StateReady:
 			ready = append(ready, m.Name)
-		case m.State == liveness.StateFull:
+		case m.State == etcd.StateFull:
 			full = append(full, m.Name)
 		}
 	}
@@ -159,8 +158,8 @@ func (p *Placement) Home(c ownership.Cliente) (node string, ok bool) {
 }
 
 // MoveTarget returns the node that should take over an account that runs on the node named here. ok is false if it
-// should stay. A full node keeps its accounts and gets no new ones. Nothing moves to a node that doesn't reach the
-// store or WhatsApp.
+// should stay. A full node keeps its accounts and gets no new ones. Nothing moves to a node that may be about
+// to leave.
 func (p *Placement) MoveTarget(c ownership.Cliente, here string) (node string, ok bool) {
 	node, ok = p.Of(c)
 	if !ok || node == here || !slices.Contains(p.RingMembers(), node) {

@@ -9,7 +9,6 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/cluster/etcd"
-	"session-manager/node/cluster/liveness"
 	"session-manager/node/cluster/liveness/livenesstest"
 	"session-manager/node/codes"
 	"session-manager/node/lib/notify"
@@ -33,8 +32,8 @@ func (h onlyAlive) Alive() (alive []gossip.Member) {
 // A ring member is alive in gossip, has a key, and is ready. Any two of these are not enough.
 func TestRule8RingMembers(t *testing.T) {
 	f := &fakeMembers{states: map[string]string{
-		"ready": liveness.StateReady, "silent": liveness.StateReady,
-		"full": liveness.StateFull, "resting": liveness.StateResting, "draining": liveness.StateDraining, "drained": liveness.StateDrained,
+		"ready": etcd.StateReady, "silent": etcd.StateReady,
+		"full": etcd.StateFull, "resting": etcd.StateResting, "draining": etcd.StateDraining, "drained": etcd.StateDrained,
 	}}
 	p := New(Config{
 		Gossip:  onlyAlive{f, []string{"ready", "without a key", "full", "resting", "draining", "drained"}},
@@ -48,7 +47,7 @@ func TestRule8RingMembers(t *testing.T) {
 // A request for another account at a full node fails immediately, and the node publishes that it is full.
 func TestFullNodeRejectsAndPublishesItsState(t *testing.T) {
 	livenesstest.WithLimits(t, 2, 0, func(t *testing.T, l *livenesstest.Node) {
-		d := directoryOf(l, map[string]string{"n1": liveness.StateReady})
+		d := directoryOf(l, map[string]string{"n1": etcd.StateReady})
 		changed := l.Keeper.CapacityChanged()
 		l.Own(t, 1)
 		l.Own(t, 2)
@@ -64,12 +63,12 @@ func TestFullNodeRejectsAndPublishesItsState(t *testing.T) {
 			t.Error("no signal that the node is full")
 		}
 		l.Publish(t.Context())
-		if m, _, _ := l.Etcd.Member(t.Context(), "n1"); m.State != liveness.StateFull {
+		if m, _, _ := l.Etcd.Member(t.Context(), "n1"); m.State != etcd.StateFull {
 			t.Errorf("published state = %q, want full", m.State)
 		}
 		<-l.Keeper.Release(1, ownership.ErrReleased)
 		l.Publish(t.Context())
-		if m, _, _ := l.Etcd.Member(t.Context(), "n1"); m.State != liveness.StateReady {
+		if m, _, _ := l.Etcd.Member(t.Context(), "n1"); m.State != etcd.StateReady {
 			t.Errorf("with room again: published state = %q, want ready", m.State)
 		}
 		if _, _, err := d.Session(context.Background(), 3, ownership.Urgent); err != nil {
@@ -80,7 +79,7 @@ func TestFullNodeRejectsAndPublishesItsState(t *testing.T) {
 
 // New accounts aren't placed at a full node. The accounts that it has stay, and none are handed over to it.
 func TestFullNodeGetsNoNewAccounts(t *testing.T) {
-	f := &fakeMembers{states: map[string]string{"n1": liveness.StateReady, "n2": liveness.StateReady}}
+	f := &fakeMembers{states: map[string]string{"n1": etcd.StateReady, "n2": etcd.StateReady}}
 	p := f.placement(&notify.Change{})
 	var here []ownership.Cliente // accounts that belong to n1
 	for c := range ownership.Cliente(50) {
@@ -91,7 +90,7 @@ func TestFullNodeGetsNoNewAccounts(t *testing.T) {
 	if len(here) == 0 {
 		t.Fatal("a ring that places nothing at n1 proves nothing")
 	}
-	f.states["n1"] = liveness.StateFull
+	f.states["n1"] = etcd.StateFull
 	p.rebuild()
 	for _, c := range here {
 		if at, _ := p.Of(c); at != "n2" {
@@ -103,7 +102,7 @@ func TestFullNodeGetsNoNewAccounts(t *testing.T) {
 			}
 		}
 	}
-	f.states["n2"] = liveness.StateFull
+	f.states["n2"] = etcd.StateFull
 	p.rebuild()
 	if at, _ := p.Of(here[0]); at != "n1" || p.EmptyFor() != 0 {
 		t.Errorf("all nodes full: placed at %q, want its home n1", at)
@@ -111,7 +110,7 @@ func TestFullNodeGetsNoNewAccounts(t *testing.T) {
 	if to, ok := p.MoveTarget(here[0], "n2"); ok {
 		t.Errorf("handed over to %s, which is full", to)
 	}
-	f.states["n1"] = liveness.StateReady
+	f.states["n1"] = etcd.StateReady
 	p.rebuild()
 	if to, _ := p.MoveTarget(here[0], "n2"); to != "n1" {
 		t.Errorf("with room at its home: moves to %q, want n1", to)

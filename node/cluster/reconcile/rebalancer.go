@@ -96,14 +96,14 @@ func (r *Rebalancer) applyDirectives(ctx context.Context, targets map[ownership.
 // handOverIfCutOff hands over this node's accounts if it is cut off and another node can take them. It reports whether
 // the node is cut off. An account that is READY through its own proxy stays if only WhatsApp is unreachable.
 func (r *Rebalancer) handOverIfCutOff(ctx context.Context) bool {
-	r.Leaser.CompareConnectivity(ctx)
-	if isCutOff, _ := r.Leaser.CutOff(); !isCutOff {
+	r.Leaser.Assess(ctx)
+	if !r.Leaser.Verdict().IsCutOff {
 		return false
 	}
 	released := r.Keeper.HandOver(ctx, r.CutOffRate(), func(s claims.Session) bool {
-		isCutOff, hasTarget := r.Leaser.CutOff() // may have changed since the last move
-		staysOnline := r.Leaser.Lacking() == etcd.LacksWhatsApp && s != nil && s.HasOwnProxy() && s.Snapshot().State == account.Ready
-		return isCutOff && hasTarget && r.isVouchedFor() && !staysOnline
+		verdict := r.Leaser.Verdict() // may have changed since the last move
+		staysOnline := verdict.Lacks == etcd.LacksWhatsApp && s != nil && s.HasOwnProxy() && s.Snapshot().State == account.Ready
+		return verdict.IsCutOff && len(verdict.Targets) > 0 && r.isVouchedFor() && !staysOnline
 	})
 	if released > 0 {
 		r.Log.Info("handed over accounts because this node is cut off", "node", r.Node, "clientes", released)

@@ -15,6 +15,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/cluster/etcd"
+	"session-manager/node/cluster/health"
 	"session-manager/node/cluster/liveness"
 	"session-manager/node/cluster/liveness/livenesstest"
 	"session-manager/node/cluster/placement"
@@ -216,9 +217,9 @@ func TestRebalanceLeavesPairingsAlone(t *testing.T) {
 
 // cutOff makes n1 fail to reach WhatsApp for a minute, while n2 can reach it, or can't either.
 func (m *rebalancerTest) cutOff(others etcd.Lack) {
-	m.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateReady, Lacks: others}})
+	m.Others.Store(&[]etcd.Member{{Name: "n2", State: etcd.StateReady, Health: etcd.Health{Lacks: others}}})
 	for range 60 {
-		m.Node.RecordWhatsAppCheck(time.Now(), errors.New("no route to host"))
+		m.Node.RecordCheck(health.WhatsApp, time.Now(), errors.New("no route to host"))
 		time.Sleep(time.Second)
 	}
 }
@@ -270,12 +271,12 @@ func TestOperatorDrain(t *testing.T) {
 		if m.serving() != 0 || m.Reason.Get() != liveness.ErrDrained {
 			t.Errorf("%d are left; not ready: %v", m.serving(), m.Reason.Get())
 		}
-		if member, _, _ := m.Etcd.Member(context.Background(), "n1"); member.State != liveness.StateDrained {
+		if member, _, _ := m.Etcd.Member(context.Background(), "n1"); member.State != etcd.StateDrained {
 			t.Errorf("state %q", member.State)
 		}
 		m.update(func() { m.drained = false })
 		time.Sleep(time.Second)
-		if member, _, _ := m.Etcd.Member(context.Background(), "n1"); member.State != liveness.StateReady || m.Reason.Get() != nil {
+		if member, _, _ := m.Etcd.Member(context.Background(), "n1"); member.State != etcd.StateReady || m.Reason.Get() != nil {
 			t.Errorf("state %q; not ready: %v", member.State, m.Reason.Get())
 		}
 	})

@@ -3,6 +3,7 @@ package reconcile
 import (
 	"context"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"session-manager/node/cluster/claims"
@@ -50,6 +51,8 @@ type Reconciler struct {
 	Metrics         *Metrics
 	Log             *slog.Logger
 	throttle        lograte.Limiter
+
+	Unowned atomic.Int64 // the number of accounts that needed an owner and had none at the last sweep
 
 	unowned accountSet       // accounts that need an owner and have none; normally empty
 	unsure  accountSet       // accounts that the store must be asked about

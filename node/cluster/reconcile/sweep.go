@@ -32,6 +32,7 @@ func (r *Reconciler) sweep(ctx context.Context) {
 		r.lastBacklog = time.Now()
 		r.startDeliveryOnly(ctx)
 	}
+	r.Unowned.Store(int64(len(r.unowned)))
 	r.Metrics.unowned.Set(float64(len(r.unowned)))
 }
 

@@ -24,14 +24,18 @@ type nodes interface {
 
 // Detector detects that another process has exited, without waiting for gossip or for its lease to expire (rule 9). It
 // holds a keep-alive connection to each other node. If the connection breaks and two dials in a row, Redial apart, are
-// refused, nothing listens on the port any more. The detector records the exit and revokes the process's lease.
+// refused, nothing listens on the port any more, or a firewall rejects it. Once the process's connections to the database are gone too,
+// the detector records the exit and revokes the process's lease.
 //
 // A wrong revocation can't lead to two running owners. A node that hasn't seen the exit itself waits until the process,
 // if it is alive, must have stopped (see Delay.Raise).
 type Detector struct {
 	Node string
 	// Dial opens a keep-alive connection to the member. It fails if a different process responds at the address.
-	Dial            func(ctx context.Context, m etcd.Member) (net.Conn, error)
+	Dial func(ctx context.Context, m etcd.Member) (net.Conn, error)
+	// Connected returns the processes that are connected to the database. It is nil for SQLite, whose nodes have no firewall between them.
+	Connected       func(ctx context.Context) ([]ownership.Process, error)
+	Incarnation     string // of this process
 	Timing          ownership.Timing
 	Records         nodes
 	RevokePeerLease func(ctx context.Context, m etcd.Member, by string) error
@@ -127,12 +131,35 @@ func (d *Detector) monitor(ctx context.Context, m etcd.Member) {
 			backoff = min(2*backoff, d.Timing.Redial)
 			continue
 		}
-		if refused == 2 {
+
+		switch {
+		case refused == 1:
+			d.pause(ctx, d.Timing.Redial)
+		case d.hasLeftDatabase(ctx, m):
 			d.report(ctx, m)
 			return
+		default: // the database may need a moment to notice, while a firewall may stay for good
+			d.pause(ctx, backoff)
+			backoff = min(2*backoff, d.Timing.Renew)
 		}
-		d.pause(ctx, d.Timing.Redial)
 	}
+}
+
+// hasLeftDatabase reports whether the database lists this process and not the other one. A list without this process proves nothing,
+// because a pooler may hide the names. Without the proof, a dead node's lease expires as if its machine had disappeared.
+func (d *Detector) hasLeftDatabase(ctx context.Context, m etcd.Member) bool {
+	if d.Connected == nil {
+		return true
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, d.Timing.PollTimeout)
+	defer cancel()
+	processes, err := d.Connected(ctx)
+
+	lists := func(incarnation string) bool {
+		return slices.ContainsFunc(processes, func(p ownership.Process) bool { return p.Incarnation == incarnation })
+	}
+	return err == nil && lists(d.Incarnation) && !lists(m.Incarnation)
 }
 
 func (d *Detector) pause(ctx context.Context, delay time.Duration) {

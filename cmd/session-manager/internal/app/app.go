@@ -46,7 +46,9 @@ type app struct {
 	reason     *liveness.Reason
 	changed    *notify.Change // signaled when routes may have changed
 	disconnect func(peer string)
-	fail       func(error) // drains the node, and makes Run return the error
+	contacted  <-chan struct{} // closed when another node has reached the peer port
+	crashes    int             // earlier processes in a row that didn't shut down
+	fail       func(error)     // drains the node, and makes Run return the error
 	peerAuth   *peer.Authenticator
 	secrets    peer.Secrets
 	apiKeys    *keys.File // nil if the public port requires no key
@@ -65,7 +67,7 @@ type app struct {
 	retention  *reconcile.Retention
 	offline    *offlineCounter
 	detector   *takeover.Detector
-	health     *health
+	health     *storeHealth
 	redundancy *redundancy.Monitor
 	activity   *activity.Recorder
 	grace      *takeover.Grace
@@ -137,7 +139,7 @@ func (a *app) startLoops() {
 		a.detector.Run, a.health.Run, a.handleReloads, a.dispatcher.Run, a.outbox.Run, a.offline.Run, a.monitorWhatsApp,
 		newExpectedCounter(a.registry, a.store.Accounts.CountExpected).Run, a.watchLostKeys, a.store.Traffic.Run,
 		a.store.Eraser.Run, a.store.Index.Run, a.search.Run, a.watchErasures, a.keepNodeRecord, a.redundancy.Run, a.storeMetrics.Run,
-		a.activity.Run,
+		a.activity.Run, a.leaser.WatchPeers, a.newMemoryMonitor().Run,
 	} {
 		a.loops.Go(func() { loop(ctx) })
 	}

@@ -41,6 +41,9 @@ func (b *backend) Ready() error {
 	if barred := a.leaser.Barred(); liveness.Unusable(barred) {
 		return barred
 	}
+	if verdict := a.leaser.Verdict(); verdict.IsUnready {
+		return errors.New(verdict.Summary)
+	}
 	return a.health.Ready()
 }
 
@@ -56,6 +59,7 @@ func (b *backend) Reachable() error {
 func (b *backend) Cluster() any {
 	info := clusterInfo{
 		Nodes: []nodeInfo{}, Ring: ringInfo{Members: []string{}}, Troubles: b.startupTroubles(), Redundancy: redundancy.Unknown(),
+		Findings: []findingInfo{},
 	}
 	if a := b.app.Load(); a != nil {
 		info = a.clusterInfo()

@@ -11,6 +11,7 @@ import (
 	"session-manager/node/cluster/activity"
 	"session-manager/node/cluster/claims"
 	"session-manager/node/cluster/etcd"
+	"session-manager/node/cluster/health"
 	"session-manager/node/cluster/liveness"
 	"session-manager/node/cluster/placement"
 	"session-manager/node/cluster/reconcile"
@@ -79,12 +80,18 @@ func (a *app) buildUsage() {
 func (a *app) buildOwnership(public, peerAddress string) {
 	o := a.opts
 	peerTLS := o.peerClientTLS()
-	a.detector = &takeover.Detector{
-		Node: o.Name, Timing: o.Timing, Records: a.view, RevokePeerLease: a.etcd.RevokePeerLease, Log: o.Log,
-		Dial: func(ctx context.Context, m etcd.Member) (net.Conn, error) {
-			return peer.Watcher{Auth: a.peerAuth, TLS: peerTLS}.Open(ctx, peer.Node{Name: m.Name, Address: m.Address}, m.Incarnation)
-		},
+	dial := func(ctx context.Context, m etcd.Member) (net.Conn, error) {
+		return peer.Watcher{Auth: a.peerAuth, TLS: peerTLS}.Open(ctx, peer.Node{Name: m.Name, Address: m.Address}, m.Incarnation)
 	}
+
+	a.detector = &takeover.Detector{
+		Node: o.Name, Incarnation: a.process.Incarnation, Timing: o.Timing, Records: a.view, Dial: dial,
+		RevokePeerLease: a.etcd.RevokePeerLease, Log: o.Log,
+	}
+	if pool := a.store.DB.Pool; pool.Kind == "postgres" {
+		a.detector.Connected = pool.ConnectedProcesses
+	}
+
 	a.grace = &takeover.Grace{
 		Node: o.Name, Timing: o.Timing, Gossip: a.gossip, Records: a.view, Exits: a.detector, Store: a.store.Heartbeats, Log: o.Log,
 	}
@@ -109,6 +116,7 @@ func (a *app) buildOwnership(public, peerAddress string) {
 		PeerCAs: o.peerCAs,
 		Bind:    a.binding.Bind, WasMine: a.data.WasMine, Members: a.view.Members, Exit: func() { o.Exit(ExitStuck) },
 		Reason: a.reason, Metrics: a.leaseMetrics, Log: o.Log,
+		Health: a.healthConfig(), Gossip: a.gossip, Dial: dial, Contacted: a.contacted,
 	})
 }
 
@@ -154,7 +162,8 @@ func (a *app) buildPlacement() {
 		node, ok := a.placement.Home(0)
 		return ok && node == o.Name && a.keeper.Accepting()
 	})
-	a.health = &health{store: a.store.Probe, log: o.Log, outdated: a.engine.Outdated, onCheck: a.leaser.RecordStoreCheck}
+	a.health = &storeHealth{store: a.store.Probe, log: o.Log, outdated: a.engine.Outdated}
+	a.health.onCheck = func(start time.Time, err error) { a.leaser.RecordCheck(health.Store, start, err) }
 	a.health.onRecovery = a.leaser.Recheck // after a failover, sessions restart now instead of at the next sweep
 	a.health.registerMetrics(a.registry)
 }

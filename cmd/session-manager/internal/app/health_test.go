@@ -61,7 +61,7 @@ func TestNotReadyWhileStoreRejectsWrites(t *testing.T) {
 		bubble.Test(t, func(t *testing.T) {
 			var lines syncbuffer.Buffer
 			st := &fakeStore{}
-			h := &health{store: st, log: slog.New(slog.NewTextHandler(&lines, nil))}
+			h := &storeHealth{store: st, log: slog.New(slog.NewTextHandler(&lines, nil))}
 			ctx, cancel := context.WithCancel(t.Context())
 			done := make(chan struct{})
 			go func() { defer close(done); h.Run(ctx) }()
@@ -99,7 +99,7 @@ func TestNotReadyWhileStoreRejectsWrites(t *testing.T) {
 func TestRejectedVersionIsReported(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		rejected := errors.New("set --whatsapp-version")
-		a := &app{keeper: l.Keeper, leaser: l.Leaser, health: &health{outdated: func() error { return rejected }}, reason: l.Reason}
+		a := &app{keeper: l.Keeper, leaser: l.Leaser, health: &storeHealth{outdated: func() error { return rejected }}, reason: l.Reason}
 		b := &backend{reason: l.Reason}
 		b.app.Store(a)
 		if err := b.Ready(); err != nil || b.Note() != rejected.Error() || !slices.Contains(a.troubles(), "WhatsApp: "+rejected.Error()) {
@@ -113,7 +113,7 @@ func TestRejectedVersionIsReported(t *testing.T) {
 func TestReadinessAfterEtcdIsWipedOrRestored(t *testing.T) {
 	for cause, ready := range map[error]bool{ownership.ErrWiped: false, ownership.ErrOtherStore: false, ownership.ErrRestored: true} {
 		livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
-			a := &app{keeper: l.Keeper, leaser: l.Leaser, health: &health{}, reason: l.Reason, opts: Options{}}
+			a := &app{keeper: l.Keeper, leaser: l.Leaser, health: &storeHealth{}, reason: l.Reason, opts: Options{}}
 			b := &backend{reason: l.Reason}
 			b.app.Store(a)
 			if err := b.Ready(); err != nil || b.Note() != "" {
@@ -138,7 +138,7 @@ func TestRecoveryOfTheStoreIsReportedOnce(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		recoveries := 0
 		st := &fakeStore{}
-		h := &health{store: st, log: slog.New(slog.DiscardHandler), onRecovery: func(context.Context) { recoveries++ }}
+		h := &storeHealth{store: st, log: slog.New(slog.DiscardHandler), onRecovery: func(context.Context) { recoveries++ }}
 		time.AfterFunc(time.Minute, func() { st.set(account.ErrStoreUnavailable, false) })
 		time.AfterFunc(2*time.Minute, func() { st.set(nil, false) })
 

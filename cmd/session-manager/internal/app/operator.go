@@ -21,6 +21,7 @@ type clusterInfo struct {
 	Ring  ringInfo   `json:"ring"`
 	// Troubles lists the problems that the responding node knows of.
 	Troubles   []string          `json:"troubles"`
+	Findings   []findingInfo     `json:"findings"`
 	Self       selfInfo          `json:"self"`
 	Redundancy redundancy.Report `json:"redundancy"`
 	Rollback   *rollbackInfo     `json:"rollback,omitempty"` // nil while the node starts
@@ -46,6 +47,7 @@ type nodeInfo struct {
 	Sessions    int    `json:"sessions"` // running sessions; for other nodes, the same as Owned
 	Owned       int    `json:"owned"`    // ownership keys in etcd
 	VouchedBy   string `json:"vouched_by"`
+	Capacity    int    `json:"capacity,omitempty"`
 
 	Version      string `json:"version"`
 	KeepRollback bool   `json:"keep_rollback"`
@@ -81,12 +83,7 @@ func (a *app) clusterInfo() clusterInfo {
 	}
 	info := clusterInfo{
 		Nodes: []nodeInfo{}, Ring: ringInfo{Members: a.placement.RingMembers(), Revision: a.view.Revision()}, Troubles: a.troubles(),
-		Redundancy: a.redundancy.Report(), Rollback: a.rollbackInfo(), Activity: a.activity.List(),
-	}
-	for _, m := range a.view.Members() {
-		if text := liveness.Describe(m); text != "" && m.Name != a.opts.Name {
-			info.Troubles = append(info.Troubles, text)
-		}
+		Findings: a.findings(), Redundancy: a.redundancy.Report(), Rollback: a.rollbackInfo(), Activity: a.activity.List(),
 	}
 	for _, m := range liveness.TLSMismatches(a.view.Members()) {
 		if m.Name != a.opts.Name {
@@ -112,7 +109,7 @@ func (a *app) nodeInfo(m etcd.Member, owned int, alive bool) nodeInfo {
 	}
 	return nodeInfo{
 		Name: m.Name, State: m.State, Address: m.Public, PeerAddress: m.Address, Incarnation: m.Incarnation,
-		Alive: alive, Sessions: sessions, Owned: owned, VouchedBy: vouchedBy,
+		Alive: alive, Sessions: sessions, Owned: owned, VouchedBy: vouchedBy, Capacity: m.Capacity,
 		Version: cmp.Or(m.Release, migrations.ReleaseOf(m.Version)), KeepRollback: m.KeepsRollback, PID: m.PID,
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"session-manager/node/cluster/etcd"
+	"session-manager/node/cluster/health"
 	"session-manager/node/cluster/liveness"
-	"session-manager/node/lib/tick"
 )
 
 // reachabilityInterval is how often the node reports whether it can reach WhatsApp.
@@ -17,25 +17,19 @@ const reachabilityInterval = 5 * time.Second
 // connections show that. The node probes actively at startup, after a session has failed to connect, and while any node
 // can't reach WhatsApp, because that node needs to know whether it is the only one.
 func (a *app) monitorWhatsApp(ctx context.Context) {
-	timer := time.NewTimer(0)
-	defer timer.Stop()
-	for isFirst := true; ; isFirst = false {
-		select {
-		case <-ctx.Done():
-			return
-		case <-timer.C:
-		}
+	isFirst := true
+	every(ctx, reachabilityInterval, func() {
 		start := time.Now()
 		err := a.engine.Reachable()
-		if isFirst || err != nil || a.leaser.Lacking().OfWhatsApp() || a.othersLackWhatsApp() {
+		if isFirst || err != nil || a.leaser.Verdict().Lacks.OfWhatsApp() || a.othersLackWhatsApp() {
 			err = a.engine.Probe(ctx, liveness.CheckTimeout)
 		}
-		if ctx.Err() != nil {
-			return
+		isFirst = false
+
+		if ctx.Err() == nil {
+			a.leaser.RecordCheck(health.WhatsApp, start, err)
 		}
-		a.leaser.RecordWhatsAppCheck(start, err)
-		timer.Reset(tick.Second().Within(reachabilityInterval))
-	}
+	})
 }
 
 func (a *app) othersLackWhatsApp() bool {

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"session-manager/cmd/session-manager/internal/redundancy"
+	"session-manager/node/cluster/etcd"
 	"session-manager/node/store/database"
 )
 
@@ -22,6 +23,14 @@ func (a *app) redundancyFacts(ctx context.Context) redundancy.Facts {
 	inspections.Wait()
 
 	facts.ReadyNodes = len(a.placement.RingMembers())
+	for _, owned := range a.view.OwnedCounts() {
+		facts.Accounts += owned
+	}
+	for _, m := range a.view.Members() {
+		if m.State == etcd.StateReady || m.State == etcd.StateFull {
+			facts.Capacities = append(facts.Capacities, m.Capacity)
+		}
+	}
 	return facts
 }
 

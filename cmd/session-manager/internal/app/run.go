@@ -155,7 +155,9 @@ func Run(ctx context.Context, o Options) (err error) {
 	//  3. Build the components, waiting for their dependencies as needed.
 	a := &app{
 		opts: o, process: process, data: data, spool: mediaSpool, fds: fds, registry: registry, reason: reason,
-		disconnect: r.Disconnect, fail: fail, peerAuth: peerAuth, secrets: secrets, apiKeys: apiKeys}
+		disconnect: r.Disconnect, contacted: r.Contacted(), fail: fail, peerAuth: peerAuth, secrets: secrets, apiKeys: apiKeys,
+		crashes: data.countCrashes(),
+	}
 	err = a.assemble(running, publicAddress, peerAddress)
 	start := time.Now()
 	if err == nil {
@@ -165,9 +167,11 @@ func Run(ctx context.Context, o Options) (err error) {
 			servers.Go(func() { apiKeys.Share(running, a.store.Keys, o.Log) })
 		}
 		servers.Go(func() { r.WatchSuspensions(running) })
+		unmark := a.markRunning()
 		a.startLoops()
 		a.announceReady(running, ports.public.Addr().String(), ports.peer.Addr().String())
 		<-running.Done()
+		unmark()
 		start, a.stopRequested = time.Now(), ctx.Err() != nil
 		//  4. Shut down. The peer port closes only after all sessions have ended, because other nodes take its closing
 		//     as evidence of that.

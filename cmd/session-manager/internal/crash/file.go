@@ -118,6 +118,17 @@ func HandleReports(ctx context.Context, dir string, p ownership.Process, store Q
 	return nil
 }
 
+// BlamesAccount reports whether an earlier process left a report in the data directory that blames an account.
+func BlamesAccount(dir, incarnation string) bool {
+	for _, suffix := range []string{"", handledSuffix} { // in this order, because a watcher may be renaming it
+		if report, _, _ := readReport(filepath.Join(dir, reportsDir, incarnation+suffix)); report != "" {
+			_, _, ok := Blame(report)
+			return ok
+		}
+	}
+	return false
+}
+
 // readReport returns a report and the time it was written. A report that was already handled or deleted reads as empty.
 func readReport(file string) (report string, crashedAt time.Time, err error) {
 	f, err := os.Open(file)

@@ -21,6 +21,8 @@ type Facts struct {
 	Single       bool // the node runs without etcd, so only Hosts applies
 	ReadyNodes   int  // nodes that accept accounts
 	MissingNodes []string
+	Accounts     int             // accounts that have an owner
+	Capacities   []int           // how many accounts each serving node can hold; 0 if unknown
 	Voters       []etcd.Voter    // empty if etcd is unavailable
 	Hosts        []database.Host // empty for SQLite
 }
@@ -66,6 +68,7 @@ func Assess(f Facts) Report {
 		r.fail(kindNodes, "This is a single node.")
 	} else {
 		r.checkNodes(f.ReadyNodes, f.MissingNodes)
+		r.checkRoom(f.Accounts, f.Capacities)
 		r.checkEtcd(f.Voters)
 	}
 
@@ -104,6 +107,22 @@ func (r *Report) checkNodes(ready int, missing []string) {
 	}
 	if ready < 2 {
 		r.fail(kindNodes, "Fewer than two nodes accept accounts.")
+	}
+}
+
+// checkRoom checks that all accounts fit without the largest node. The text has no figures, because each new text is logged.
+func (r *Report) checkRoom(accounts int, capacities []int) {
+	if len(capacities) < 2 || slices.Contains(capacities, 0) {
+		return
+	}
+
+	room := -slices.Max(capacities)
+	for _, capacity := range capacities {
+		room += capacity
+	}
+
+	if room < accounts {
+		r.fail(kindNodes, "The remaining nodes would have no room for all accounts.")
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 	"session-manager/node/lib/bubble"
 	"session-manager/node/lib/notify"
 	"session-manager/node/ownership"
+	"session-manager/ring/gossip"
 )
 
 // Node is a Leaser and a Keeper together with their fakes.
@@ -52,7 +53,7 @@ func WithLimits(t *testing.T, maxAccounts, maxUnpaired int, test func(t *testing
 			Etcd: fake.NewLeases(), Store: fake.NewVoucher(), Fences: &fake.Fences{},
 			Keys:     &fake.Etcd{Keys: make(map[ownership.Cliente]fake.Key)},
 			Sessions: &fake.Sessions{}, Exited: make(chan struct{}, 1), Changed: &notify.Change{}}
-		l.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateReady}})
+		l.Others.Store(&[]etcd.Member{{Name: "n2", State: etcd.StateReady}})
 		timing := ownership.DefaultTiming()
 		log := slog.New(slog.DiscardHandler)
 		k := claims.New(ctx, claims.Config{
@@ -62,6 +63,8 @@ func WithLimits(t *testing.T, maxAccounts, maxUnpaired int, test func(t *testing
 			Start:    func(hold *ownership.Hold) claims.Session { return l.Sessions.Start(hold) },
 			Changed:  l.Changed, Registry: prometheus.NewRegistry(), Log: log,
 		})
+		contacted := make(chan struct{})
+		close(contacted)
 		l.Leaser = liveness.New(liveness.Config{
 			Timing: timing, Record: etcd.Member{Name: "n1", Incarnation: "now"}, Etcd: l.Etcd, Store: l.Store, Keeper: k,
 			Bind: func(context.Context) (ownership.Identity, error) {
@@ -74,6 +77,7 @@ func WithLimits(t *testing.T, maxAccounts, maxUnpaired int, test func(t *testing
 			Members: func() []etcd.Member { return *l.Others.Load() },
 			Exit:    func() { l.Exited <- struct{}{} },
 			Reason:  &liveness.Reason{}, Metrics: liveness.NewMetrics(prometheus.NewRegistry()), Log: log,
+			Gossip: allAlive{l}, Contacted: contacted,
 		})
 		var loops sync.WaitGroup
 		loops.Go(func() { k.Run(ctx) })
@@ -88,6 +92,18 @@ func WithLimits(t *testing.T, maxAccounts, maxUnpaired int, test func(t *testing
 		loops.Wait()
 		l.End()
 	})
+}
+
+// allAlive is gossip in which all other nodes are alive.
+type allAlive struct{ node *Node }
+
+func (allAlive) Changed() <-chan struct{} { return nil }
+
+func (g allAlive) Alive() (alive []gossip.Member) {
+	for _, m := range *g.node.Others.Load() {
+		alive = append(alive, gossip.Member{Name: m.Name})
+	}
+	return alive
 }
 
 // Own makes the node acquire an account and returns its session.

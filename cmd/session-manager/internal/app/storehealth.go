@@ -9,7 +9,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"session-manager/node/cluster/claims"
 	"session-manager/node/cluster/liveness"
 	"session-manager/node/lib/tick"
 	"session-manager/node/store/database"
@@ -32,8 +31,8 @@ var (
 		"see /cluster and the log for the cause")
 )
 
-// health tracks whether the store accepts writes, which every send requires.
-type health struct {
+// storeHealth tracks whether the store accepts writes, which every send requires.
+type storeHealth struct {
 	store interface {
 		CheckSpace(ctx context.Context) error
 	}
@@ -44,7 +43,7 @@ type health struct {
 	outdated   func() error                     // returns advice if WhatsApp rejects this node's version; may be nil
 }
 
-func (h *health) versionError() error {
+func (h *storeHealth) versionError() error {
 	if h.outdated == nil {
 		return nil
 	}
@@ -52,7 +51,7 @@ func (h *health) versionError() error {
 }
 
 // Run checks the store periodically until ctx is done.
-func (h *health) Run(ctx context.Context) {
+func (h *storeHealth) Run(ctx context.Context) {
 	timer := time.NewTimer(tick.Second().Within(liveness.CheckInterval))
 	defer timer.Stop()
 	failures := 0
@@ -91,7 +90,7 @@ func (h *health) Run(ctx context.Context) {
 	}
 }
 
-func (h *health) check(ctx context.Context) error {
+func (h *storeHealth) check(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, liveness.CheckTimeout)
 	defer cancel()
 	err := h.store.CheckSpace(ctx)
@@ -103,7 +102,7 @@ func (h *health) check(ctx context.Context) error {
 }
 
 // Ready returns nil if the store accepts writes, and otherwise the reason.
-func (h *health) Ready() error {
+func (h *storeHealth) Ready() error {
 	switch err := h.state.Get(); {
 	case err == nil:
 		return nil
@@ -114,7 +113,7 @@ func (h *health) Ready() error {
 }
 
 // registerMetrics registers the gauge for the store's state.
-func (h *health) registerMetrics(r prometheus.Registerer) {
+func (h *storeHealth) registerMetrics(r prometheus.Registerer) {
 	r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "session_manager_store_writable", Help: "1 if this node can write to the database, otherwise 0.",
 	}, func() float64 {
@@ -123,57 +122,4 @@ func (h *health) registerMetrics(r prometheus.Registerer) {
 		}
 		return 0
 	}))
-}
-
-// troubles returns the full description of each problem that impairs this node.
-func (a *app) troubles() []string {
-	all := []string{}
-	if lacks, why := a.leaser.LackErrors(); lacks != nil {
-		all = append(all, fmt.Sprintf("%s: %s (%s)", a.opts.Name, lacks, why))
-	}
-	for _, t := range []struct {
-		what string
-		err  error
-	}{
-		{"database", a.health.state.Get()}, {"acquiring accounts", a.keeper.RecentFailure()},
-		{"etcd", a.leaser.RenewalError()}, {"acquiring accounts", a.leaser.Barred()},
-		{"this node", a.reason.Get()}, {"WhatsApp", a.health.versionError()}, {"restore", a.identity.suspension()},
-		{"master key", a.masterKeyError()}, {"outbox", a.lostItemKeys.Get()}, {"Chatwoot", a.lostBridgeKeys.Get()},
-	} {
-		if t.err != nil {
-			all = append(all, t.what+": "+t.err.Error())
-		}
-	}
-	return all
-}
-
-// Note returns a warning for the probe response of a node that is ready but impaired, or "".
-func (b *backend) Note() string {
-	a := b.app.Load()
-	if a == nil {
-		return ""
-	}
-	if err := a.identity.suspension(); err != nil {
-		return err.Error()
-	}
-	if err := a.keeper.RecentFailure(); err != nil {
-		if claims.FailureSource(err) == "etcd" {
-			return errEtcdRejectsClaims.Error()
-		}
-		return errStoreRejectsClaims.Error()
-	}
-	if err := a.leaser.RenewalError(); err != nil && a.keeper.OnHeartbeats() {
-		return "this node cannot renew its etcd lease: it relies on the database to keep its accounts running, " +
-			"and cannot take over others; see /cluster and the log for the cause"
-	}
-	if err := a.leaser.Barred(); err != nil {
-		return err.Error()
-	}
-	if lacks, _ := a.leaser.LackErrors(); lacks != nil {
-		return lacks.Error()
-	}
-	if err := a.health.versionError(); err != nil {
-		return err.Error()
-	}
-	return ""
 }

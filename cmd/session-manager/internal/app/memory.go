@@ -1,0 +1,82 @@
+package app
+
+import (
+	"context"
+	"fmt"
+	"runtime"
+	"time"
+
+	"github.com/dustin/go-humanize"
+
+	"session-manager/cmd/session-manager/internal/memory"
+	"session-manager/node/cluster/claims"
+	"session-manager/node/cluster/health"
+	"session-manager/node/cluster/liveness"
+)
+
+// memoryMonitor keeps a node from taking more accounts than fit into its memory. It never stops a running account.
+type memoryMonitor struct {
+	keeper     *claims.Keeper
+	leaser     *liveness.Leaser
+	isEnforced bool // otherwise it only reports
+
+	idle     int64 // the process's memory before it had accounts
+	isShort  map[health.Check]bool
+	accounts int // the most accounts since the last forced collection
+}
+
+// enforcesMemory reports whether a lack of memory limits the node's accounts. A single node has nowhere else to put them, and with
+// --max-sessions, the operator has decided how many fit.
+func (o Options) enforcesMemory() bool { return len(o.Etcd.Endpoints) > 0 && o.MaxSessions == 0 }
+
+// newMemoryMonitor returns a monitor that has made its first measurement, so that no account starts without one.
+func (a *app) newMemoryMonitor() *memoryMonitor {
+	hard, _ := memory.Read()
+	m := &memoryMonitor{
+		keeper: a.keeper, leaser: a.leaser, isEnforced: a.opts.enforcesMemory(), idle: hard.Own, isShort: make(map[health.Check]bool),
+	}
+
+	m.measure()
+	return m
+}
+
+// Run measures once a second until ctx is done.
+func (m *memoryMonitor) Run(ctx context.Context) {
+	every(ctx, time.Second, m.measure)
+}
+
+func (m *memoryMonitor) measure() {
+	accounts := m.keeper.Serving()
+	m.collectAfterRelease(accounts)
+
+	hard, soft := memory.Read()
+	m.record(health.Memory, hard)
+	m.record(health.GoMemLimit, soft)
+
+	capacity := m.keeper.MaxAccounts()
+	if m.isEnforced {
+		capacity = min(capacity, hard.Capacity(accounts, m.idle))
+		m.keeper.AllowStarts(hard.Starts())
+	}
+	m.leaser.SetCapacity(max(capacity, 1)) // 0 would mean unknown
+}
+
+// collectAfterRelease forces a collection if a node that is short of memory has lost accounts, as in a failover of the database. Their
+// memory would otherwise count as used for up to two minutes.
+func (m *memoryMonitor) collectAfterRelease(accounts int) {
+	m.accounts = max(m.accounts, accounts)
+	if m.isShort[health.Memory] && accounts < m.accounts-m.accounts/16 {
+		runtime.GC()
+		m.accounts = accounts
+	}
+}
+
+func (m *memoryMonitor) record(check health.Check, b memory.Budget) {
+	m.isShort[check] = b.IsShort(m.isShort[check])
+
+	var err error
+	if m.isShort[check] {
+		err = fmt.Errorf("the limit of %s is %s", b.Source, humanize.IBytes(uint64(b.Limit)))
+	}
+	m.leaser.RecordCheck(check, time.Now(), err)
+}
