@@ -5,6 +5,7 @@ import (
 
 	"session-manager/bench/faults/harness"
 	"session-manager/bench/faults/internal/accounts"
+	"session-manager/bench/faults/internal/impaired"
 	"session-manager/bench/faults/internal/messages"
 	"session-manager/bench/faults/internal/nemesis"
 	"session-manager/bench/faults/internal/nodes"
@@ -15,7 +16,8 @@ import (
 
 // subjects lists the scenarios of each subject. Their names are unique across all subjects.
 var subjects = []map[string]harness.Scenario{
-	accounts.Scenarios, messages.Scenarios, nemesis.Scenarios, nodes.Scenarios, outages.Scenarios, outbox.Scenarios, overload.Scenarios,
+	accounts.Scenarios, impaired.Scenarios, messages.Scenarios, nemesis.Scenarios, nodes.Scenarios, outages.Scenarios, outbox.Scenarios,
+	overload.Scenarios,
 }
 
 // scenarios holds all scenarios by name.

@@ -124,11 +124,20 @@ type Info struct {
 	Ring  struct {
 		Members []string `json:"members"`
 	} `json:"ring"`
-	Troubles   []string `json:"troubles"`
+	Troubles   []string  `json:"troubles"`
+	Findings   []Finding `json:"findings"`
 	Redundancy struct {
 		SurvivesMachineLoss bool     `json:"survives_machine_loss"` // also false if it is unknown
 		Problems            []string `json:"problems"`
 	} `json:"redundancy"`
+}
+
+// Finding is a health check that a node fails.
+type Finding struct {
+	Node    string `json:"node"`
+	Check   string `json:"check"`
+	Effect  string `json:"effect"`
+	Message string `json:"message"`
 }
 
 // NodeInfo describes a node as the responding node sees it.

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"sync"
 
@@ -12,6 +13,7 @@ import (
 // Node is one session-manager process. It keeps its name, addresses and data across restarts.
 type Node struct {
 	*Process
+	data string // the data directory
 
 	mu    sync.Mutex // guards ready
 	ready map[string]string
@@ -36,6 +38,21 @@ func (n *Node) readyField(key string) string {
 // Client returns a client for this node only.
 func (n *Node) Client() *Client { return NewClient(n.URL()) }
 
+// Crash kills the process. After its third crash in a row, a node rests for minutes.
+func (n *Node) Crash() { n.Process.Kill() }
+
+// Kill is like Crash, but the node's next process doesn't count it, so that tests and benchmarks can kill a node many times.
+func (n *Node) Kill() {
+	n.Crash()
+	_ = os.Remove(filepath.Join(n.data, "running")) // absent if the node had shut down
+}
+
+// Restart kills the process if it is running, and starts it again.
+func (n *Node) Restart(ctx context.Context) error {
+	n.Kill()
+	return n.Start(ctx)
+}
+
 // newNode creates the next node without starting it. Nodes are named node1, node2 and so on.
 func (c *Cluster) newNode() (*Node, error) {
 	c.mu.Lock()
@@ -45,7 +62,8 @@ func (c *Cluster) newNode() (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	args := []string{"serve", "--node-name", name, "--data", filepath.Join(c.dir, name), "--store", c.Store.URL()}
+	n := &Node{data: filepath.Join(c.dir, name)}
+	args := []string{"serve", "--node-name", name, "--data", n.data, "--store", c.Store.URL()}
 	for _, flag := range []string{"--listen", "--peer-listen", "--gossip-listen"} {
 		addr, err := c.freeAddr(place.Host)
 		if err != nil {
@@ -59,7 +77,6 @@ func (c *Cluster) newNode() (*Node, error) {
 	if c.o.Emulator {
 		args = append(args, "--whatsapp-endpoint", c.about.Endpoint, "--whatsapp-root-key", c.about.RootKey)
 	}
-	n := &Node{}
 	p, err := c.newProcess(name, place, nodeProgram, append(args, c.o.NodeArgs...), n.isReady)
 	if err != nil {
 		return nil, err
