@@ -8,12 +8,14 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/node/cluster/claims"
 	"session-manager/node/cluster/etcd"
+	"session-manager/node/cluster/health"
 	"session-manager/node/cluster/liveness"
 	"session-manager/node/cluster/placement"
 	"session-manager/node/cluster/reconcile"
@@ -70,12 +72,16 @@ type simNode struct {
 	keeper                               *claims.Keeper
 	leaser                               *liveness.Leaser
 	startRate                            int // of the next process
+	crashes                              int // before the next process
+	impairment                           atomic.Value
 
 	mu          sync.Mutex      // guards the fields below
 	ended       map[string]bool // incarnations that this node has seen exit
 	gossipCut   bool            // the others don't see it in gossip
 	whatsAppCut bool            // it can't reach WhatsApp
 	ends        *notify.Change
+
+	markContacted func() // of the current process
 }
 
 func (n *simNode) SawExit(incarnation string) bool {
@@ -107,7 +113,7 @@ func (g simGossip) Alive() []gossip.Member {
 	var alive []gossip.Member
 	for _, n := range g.n.sim.nodes {
 		n.mu.Lock()
-		if !n.gossipCut || n == g.n {
+		if n == g.n || !n.gossipCut && !n.has(noGossip) && !g.n.has(noGossip) {
 			alive = append(alive, gossip.Member{Name: n.name})
 		}
 		n.mu.Unlock()
@@ -173,21 +179,22 @@ func (n *simNode) boot(incarnation int) {
 		b.Phase = time.Duration(1 + n.sim.chance.of(1_000_000, n.name, "beat", loop))
 		return b
 	}
+	membership := simGossip{n, make(chan struct{})}
 	n.leaser = liveness.New(liveness.Config{
 		Schedule: beatOf("leaser"),
 		Timing:   timing, Record: etcd.Member{Name: n.name, Incarnation: n.process.Incarnation}, Etcd: client, Store: db, Keeper: n.keeper,
 		Bind:    (&liveness.Binding{Etcd: client, Store: db, Log: log, Metrics: liveness.NewMetrics(prometheus.NewRegistry())}).Bind,
 		WasMine: wasMine, Members: view.Members, Exit: func() { panic("a session outlived its lease") },
 		Reason: &liveness.Reason{}, Metrics: liveness.NewMetrics(prometheus.NewRegistry()), Log: log,
+		Health: health.Config{Crashes: n.crashes}, Gossip: membership, Dial: n.dial, Contacted: n.listen(),
 	})
-	membership := simGossip{n, make(chan struct{})}
 	place := placement.New(placement.Config{
 		Gossip: membership, Records: view, Targets: view, Changed: changed, Disconnect: func(string) {},
 	})
 	g := &takeover.Grace{Node: n.name, Timing: timing, Gossip: membership, Records: view, Exits: n, Store: db, Log: log}
 	rebalancer := &reconcile.Rebalancer{
 		Timing: timing, Node: n.name, DrainRate: func() int { return 3 }, CutOffRate: func() int { return 3 },
-		Keeper: n.keeper, Leaser: n.leaser, Placement: place, Records: view,
+		Keeper: n.keeper, Leaser: n.leaser, Placement: place, Records: view, Rate: n.sim.rebalanceRate,
 		Schedule: beatOf("rebalancer"), Log: log, Metrics: reconcile.NewMetrics(prometheus.NewRegistry()),
 	}
 	reconciler := &reconcile.Reconciler{
@@ -202,8 +209,8 @@ func (n *simNode) boot(incarnation int) {
 		var loops sync.WaitGroup
 		for i, loop := range []func(context.Context){
 			func(ctx context.Context) { view.follow(ctx, n) }, place.Run, n.keeper.Run, n.leaser.Run, reconciler.Run, rebalancer.Run,
-			func(ctx context.Context) { runChecks(ctx, db.write, l.RecordStoreCheck) },
-			func(ctx context.Context) { runChecks(ctx, n.checkWhatsApp, l.RecordWhatsAppCheck) },
+			runChecks(l, health.Store, db.write), runChecks(l, health.WhatsApp, n.checkWhatsApp),
+			runChecks(l, health.Disk, n.failsWith(badDisk)), runChecks(l, health.Memory, n.failsWith(noMemory)), l.WatchPeers,
 		} {
 			loops.Go(func() {
 				time.Sleep(time.Duration(1 + n.sim.chance.of(1_000_000, n.name, "loop", strconv.Itoa(i)))) // never simultaneous; see jitter
@@ -216,50 +223,6 @@ func (n *simNode) boot(incarnation int) {
 		}
 		k.Wait()
 	}()
-}
-
-// runChecks reports connectivity checks to the leaser, at the production intervals.
-func runChecks(ctx context.Context, check func(ctx context.Context) error, record func(start time.Time, err error)) {
-	for ctx.Err() == nil {
-		start, pause := time.Now(), liveness.CheckInterval
-		checkCtx, cancel := context.WithTimeout(ctx, liveness.CheckTimeout)
-		err := check(checkCtx)
-		cancel()
-		if ctx.Err() != nil {
-			return
-		}
-		if record(start, err); err != nil {
-			pause = liveness.CheckRetryInterval
-		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(pause):
-		}
-	}
-}
-
-// checkWhatsApp connects to WhatsApp, or times out.
-func (n *simNode) checkWhatsApp(ctx context.Context) error {
-	select { // not at a round time; see jitter
-	case <-time.After(time.Millisecond + time.Duration(n.sim.chance.of(int(20*time.Millisecond), n.name, "greet"))):
-	case <-ctx.Done():
-	}
-	if n.isWhatsAppCut() {
-		<-ctx.Done()
-	}
-	return ctx.Err()
-}
-
-func (n *simNode) isWhatsAppCut() bool {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return n.whatsAppCut
-}
-
-func (n *simNode) setWhatsAppCut(cut bool) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.whatsAppCut = cut
 }
 
 // kill kills the process. The other nodes notice that half of the time.

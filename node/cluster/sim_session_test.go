@@ -92,6 +92,9 @@ func (s *simulation) login(in *simSession) {
 	defer s.mu.Unlock()
 	s.logins++
 	c := in.hold.Cliente()
+	if c != simUnpaired {
+		s.moves++
+	}
 	s.trace.add("cliente %s runs at %s under %s", c, in.node.name, in.hold.Token())
 	if other := s.running[c]; other != nil {
 		s.overlaps = append(s.overlaps, fmt.Sprintf("%s: cliente %s logs in at %s under %s while it runs at %s under %s",

@@ -60,7 +60,7 @@ func (t *trace) String() string {
 
 func sorted(lines []string) []string { return slices.Sorted(slices.Values(lines)) }
 
-// simLog is a slog.Handler that adds a node's messages, and the account that each concerns, to the trace of a scripted
+// simLog is a slog.Handler that adds a node's messages, and the account or check that each concerns, to the trace of a scripted
 // simulation.
 type simLog struct {
 	node    *simNode
@@ -74,8 +74,8 @@ func (l simLog) Enabled(_ context.Context, level slog.Level) bool {
 func (l simLog) Handle(_ context.Context, r slog.Record) error {
 	about := l.node.name + " says"
 	r.Attrs(func(a slog.Attr) bool {
-		if a.Key == "cliente" {
-			about += " of cliente " + a.Value.String()
+		if a.Key == "cliente" || a.Key == "check" {
+			about += " of " + a.Key + " " + a.Value.String()
 		}
 		return true
 	})

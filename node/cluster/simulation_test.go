@@ -47,10 +47,13 @@ type simulation struct {
 	// scripted means that a transcript injects the faults instead of chance. The nodes' logs are then traced too.
 	scripted bool
 
+	rebalanceRate int
+
 	mu       sync.Mutex // guards the fields below
 	running  map[ownership.Cliente]*simSession
 	overlaps []string
 	logins   int
+	moves    int // see takeMoves
 
 	handedOver int // sessions that nodes handed over because they were cut off
 }

@@ -21,8 +21,10 @@ import (
 //	cut n1 [etcd|store|others]...  cut n1 off from these, or from all three if none is given
 //	cut n1 whatsapp                cut n1 off from WhatsApp
 //	heal                           restore all connections
+//	impair n1 [disk|memory|...]    give n1 one of the impairments, or repair it if none is given
 //	kill n1 [unseen]               kill its process; unseen: no peer notices, as after a power loss
 //	boot n1 [paced]                start a new process of the node; paced: it starts one account per second
+//	boot n1 crashes=3              the same after that many crashes in a row
 //	send n1 cliente=3              a send for the account reaches the node
 //	poll n1 cliente=3              a status request does
 //	accuse n1                      revoke its lease, as a peer that wrongly takes it for dead
@@ -85,12 +87,20 @@ func (s *simulation) command(t *testing.T, d *datadriven.TestData, incarnation i
 		if all || rest["others"] {
 			n.setGossipCut(true)
 		}
+	case "impair":
+		n.impair("")
+		for _, i := range impairments {
+			if rest[string(i)] {
+				n.impair(i)
+			}
+		}
 	case "kill":
 		n.end(!rest["unseen"])
 	case "boot":
 		if rest["paced"] {
 			n.startRate = 1
 		}
+		d.MaybeScanArgs(t, "crashes", &n.crashes)
 		n.boot(incarnation)
 	case "send", "poll":
 		var c int

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
+	"session-manager/node/lib/bubble"
 	"session-manager/node/ownership"
 )
 
@@ -29,7 +31,8 @@ func TestCapacityHasHysteresis(t *testing.T) {
 func TestFullNodeRejectsExcessAccounts(t *testing.T) {
 	k := newKeeperTest(t)
 	full := fmt.Errorf("%w: raise ulimit -n", ErrFull)
-	k.Keeper.capacity = capacity{limit: 2, err: full}
+	k.Keeper.capacity.limit = 2
+	k.Keeper.capacity.err = full
 	for c := ownership.Cliente(1); c <= 5; c++ {
 		k.Keeper.Restore(c)
 	}
@@ -43,4 +46,33 @@ func TestFullNodeRejectsExcessAccounts(t *testing.T) {
 	if _, err := k.Keeper.request(1, ownership.Urgent); err != nil {
 		t.Errorf("account that is already kept: %v", err)
 	}
+}
+
+func TestAccountsStartOnlyAsMemoryAllows(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		k := newKeeperTest(t)
+		want := func(when string, serving, queued int) {
+			t.Helper()
+			time.Sleep(startupTime * 2 / 3)
+			if k.Serving() != serving || k.Queued() != queued {
+				t.Errorf("%s: %d run and %d wait, want %d and %d", when, k.Serving(), k.Queued(), serving, queued)
+			}
+		}
+
+		k.AllowStarts(2)
+		for c := ownership.Cliente(1); c <= 5; c++ {
+			k.Restore(c)
+		}
+		want("at first", 2, 3)
+
+		k.AllowStarts(2)
+		want("while two are starting", 2, 3)
+
+		k.AllowStarts(2)
+		want("after they have started", 4, 1)
+
+		k.SetShortage(ErrFull)
+		k.Restore(6)
+		want("without memory", 4, 0)
+	})
 }

@@ -69,16 +69,16 @@ func (s *State) unreached(now time.Time, f Facts) (ports []etcd.Port) {
 // isJoining reports whether this process still waits to be reached before it takes accounts. That usually takes milliseconds, because
 // nodes of all releases connect to a new process immediately (rule 9). A node doesn't wait unless another one serves accounts.
 func (s *State) isJoining(now time.Time, f Facts) bool {
-	hasCluster := slices.ContainsFunc(f.Others, func(m etcd.Member) bool { return m.State == etcd.StateReady || m.State == etcd.StateFull })
-	hasGossip := slices.ContainsFunc(f.Others, func(m etcd.Member) bool { return slices.Contains(f.Gossip, m.Name) })
-	if !hasCluster || f.WasContacted && hasGossip {
-		s.hasJoined = true
+	if f.Self.Lease != 0 && !f.Self.IsJoining {
+		return false // a process joins only once
 	}
-
 	if !f.IsVouchedFor || s.joiningSince.IsZero() {
 		s.joiningSince = now
 	}
-	return !s.hasJoined
+
+	hasCluster := slices.ContainsFunc(f.Others, func(m etcd.Member) bool { return m.State == etcd.StateReady || m.State == etcd.StateFull })
+	hasGossip := slices.ContainsFunc(f.Others, func(m etcd.Member) bool { return slices.Contains(f.Gossip, m.Name) })
+	return hasCluster && (!f.WasContacted || !hasGossip)
 }
 
 // checkPeers returns an error if this node is the one that yields for a broken link.

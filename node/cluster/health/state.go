@@ -15,7 +15,7 @@ type Config struct {
 
 // Facts is what a node knows about its cluster at one moment.
 type Facts struct {
-	Self   etcd.Member // as last published
+	Self   etcd.Member // with the last verdict; Lease is 0 until the record is first published
 	Others []etcd.Member
 	Gossip []string // the names of the nodes that are alive in gossip
 
@@ -43,7 +43,6 @@ type State struct {
 	evidence map[Check]*evidence
 	links    map[link]*evidence
 
-	hasJoined    bool
 	joiningSince time.Time // when the other nodes could first see this one
 	aloneSince   time.Time // since when this node has been worse off than the others; zero if it isn't
 	isCutOff     bool

@@ -71,7 +71,7 @@ func TestRule7Grace(t *testing.T) {
 			t.Errorf("%s: no former owner was found", name)
 		}
 		m, applies := g.Applies(5)
-		if applies != c.applies || applies && m != last {
+		if applies != c.applies || applies && !m.Equal(last) {
 			t.Errorf("%s: applies %v to %+v, want %v", name, applies, m, c.applies)
 		}
 		if _, applies := g.Applies(6); applies {

@@ -39,6 +39,12 @@ func TestAssess(t *testing.T) {
 	oneHost := func(r replication) func(*Facts) { return hosts(primary("a", 1, r)) }
 	third := func(h database.Host) func(*Facts) { return func(f *Facts) { f.Hosts[2] = h } }
 	members := func(health ...bool) func(*Facts) { return func(f *Facts) { f.Voters = voters(health...) } }
+	room := func(accounts int, capacities ...int) func(*Facts) {
+		return func(f *Facts) {
+			f.Accounts = accounts
+			f.Capacities = capacities
+		}
+	}
 	dead := database.Host{Name: "c", Err: context.DeadlineExceeded}
 
 	for _, c := range []struct {
@@ -53,6 +59,9 @@ func TestAssess(t *testing.T) {
 		{"single node with standbys", func(f *Facts) { f.Single = true }, "false", false, []string{"single node"}},
 		{"two nodes", func(f *Facts) { f.ReadyNodes = 2 }, "true", true, nil},
 		{"one node", func(f *Facts) { f.ReadyNodes = 1 }, "false", true, []string{"two nodes"}},
+		{"just enough room", room(300, 500, 100, 200), "true", true, nil},
+		{"no room without the largest node", room(301, 500, 100, 200), "false", true, []string{"no room"}},
+		{"room of an older node unknown", room(301, 500, 0, 200), "true", true, nil},
 		{"spare node missing", func(f *Facts) { f.MissingNodes = []string{"d"} }, "true", true, []string{"Node d"}},
 
 		{"etcd down", members(), "false", true, []string{"etcd is unreachable"}},
