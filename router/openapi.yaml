@@ -8724,7 +8724,7 @@ components:
             - `NOT_OWNER` (421): Used only between nodes: this node doesn't own the account
             - `NOT_READY` (503): The node is starting, or temporarily can't serve requests
             - `SERVER_BUSY` (503): The node is at its limit for this kind of request
-            - `NODE_FULL` (503): The node has reached `--max-sessions`
+            - `NODE_FULL` (503): The node is short of memory, or has reached `--max-sessions`
             - `TOO_MANY_UNPAIRED` (503): Too many accounts are waiting to be linked (`--max-unpaired`)
             - `ETCD_REFUSES` (503): etcd is rejecting writes; `/readyz` shows the cause
             - `STORE_UNAVAILABLE` (503): The database is unreachable, read-only or full

@@ -48,7 +48,7 @@ var serveDocs = map[string]valueDoc{
 	"--emulator-console":    {"", "Let the console play the phones of the local emulator at --whatsapp-endpoint.", ""},
 	"--whatsapp-root-key":   {"HEX", "Root key that the emulator at --whatsapp-endpoint prints (64 hex digits).", ""},
 	"--start-rate":          {"N", "Maximum accounts to start per second. 0 means no limit.", ""},
-	"--max-sessions":        {"N", "Maximum accounts on this node. With 0, only the open file limit applies.", ""},
+	"--max-sessions":        {"N", "Maximum accounts on this node. With 0, open files and, in a cluster, memory limit them.", ""},
 	"--max-unpaired":        {"N", "Maximum unlinked accounts on this node. 0 means no limit.", ""},
 
 	"--events-retention": {"DURATION", "How long to store events, including message texts: at least 1h, or 0 for forever.",

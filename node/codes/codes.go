@@ -85,8 +85,8 @@ var (
 	ServerBusy = add("SERVER_BUSY", 503, "Too many concurrent requests of this kind; retry",
 		"The node is at its limit for this kind of request")
 	NodeFull = add("NODE_FULL", 503,
-		"The account's node is full (--max-sessions); retry, and another node takes the account if one has room",
-		"The node has reached `--max-sessions`")
+		"The account's node is full (memory or --max-sessions); retry, and another node takes the account if one has room",
+		"The node is short of memory, or has reached `--max-sessions`")
 	TooManyUnpaired = add("TOO_MANY_UNPAIRED", 503,
 		"Too many accounts are waiting to be linked on this node (--max-unpaired); retry in a few minutes",
 		"Too many accounts are waiting to be linked (`--max-unpaired`)")

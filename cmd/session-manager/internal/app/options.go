@@ -99,7 +99,7 @@ type Options struct {
 	KeepRollback bool
 	// MaxUnpaired limits the unpaired accounts on this node. 0 means unlimited.
 	MaxUnpaired int
-	// MaxSessions limits the accounts on this node. If it is 0, only the open file limit applies.
+	// MaxSessions limits the accounts on this node. If it is 0, the open file limit and memory apply.
 	MaxSessions int
 	// SendPace is the minimum time between two messages of an account. An account's settings may increase it.
 	SendPace time.Duration
