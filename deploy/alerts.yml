@@ -45,6 +45,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot reach {{ $labels.from }}; other nodes have taken over its accounts"
           row: Node state is `cutoff`
+      # The database and WhatsApp have their own alerts, and different flags may be intended. The rule looks back instead of waiting,
+      # because a node that keeps crashing is never up for long.
+      - alert: SessionManagerHealthCheckFailing
+        expr: max_over_time(session_manager_health_check_failing{check!~"store|whatsapp|flags"}[5m]) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has failed its {{ $labels.check }} check; run session-manager status"
+          row: Node fails a health check
       - alert: SessionManagerDiskFills
         expr: session_manager_disk_free_bytes < 2e9
         for: 10m

@@ -297,3 +297,28 @@ tests:
             exp_annotations:
               summary: "The backup of failing is old or has failed its check; run session-manager status"
               row: "Backup is failing"
+
+  - name: health checks fail
+    interval: 1m
+    input_series:
+      - {series: 'session_manager_health_check_failing{job="session-manager", instance="n1", check="store"}', values: 1x20}
+      - {series: 'session_manager_health_check_failing{job="session-manager", instance="n1", check="whatsapp"}', values: 1x20}
+      - {series: 'session_manager_health_check_failing{job="session-manager", instance="n1", check="flags"}', values: 1x20}
+      - {series: 'session_manager_health_check_failing{job="session-manager", instance="n1", check="memory"}', values: 0x20}
+      - {series: 'session_manager_health_check_failing{job="session-manager", instance="n1", check="peers"}', values: 1x10 0x10}
+      - {series: 'session_manager_health_check_failing{job="session-manager", instance="n1", check="crashes"}', values: 0x7 1 stale}
+    alert_rule_test:
+      - alertname: SessionManagerHealthCheckFailing
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: session-manager, instance: n1, check: peers}
+            exp_annotations:
+              summary: "n1 has failed its peers check; run session-manager status"
+              row: Node fails a health check
+          - exp_labels: {severity: warning, job: session-manager, instance: n1, check: crashes}
+            exp_annotations:
+              summary: "n1 has failed its crashes check; run session-manager status"
+              row: Node fails a health check
+      - alertname: SessionManagerHealthCheckFailing
+        eval_time: 20m
+        exp_alerts: []
