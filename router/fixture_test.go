@@ -115,8 +115,11 @@ func (w *fixture) SetTarget(_ context.Context, c ownership.Cliente, node string)
 	return w.recordPlacement(fmt.Sprintf("%s to %q", c, node), node)
 }
 
-func (w *fixture) SetDrain(_ context.Context, node string, drain bool) error {
-	return w.recordPlacement(fmt.Sprintf("drain %s: %v", node, drain), node)
+func (w *fixture) SetDrain(_ context.Context, node string, drain bool) (warning string, err error) {
+	if node == "last" {
+		warning = "No other node."
+	}
+	return warning, w.recordPlacement(fmt.Sprintf("drain %s: %v", node, drain), node)
 }
 
 func (w *fixture) recordPlacement(change, node string) error {

@@ -6128,7 +6128,9 @@ paths:
       tags: [operator]
       summary: Drain a node
       description: |-
-        Moves a node's accounts to other nodes, and stops it from taking new ones.
+        Moves a node's accounts to other nodes, and stops it from taking new ones. The drain lasts across restarts, so you can also drain
+        a missing node before it returns. If no other node accepts accounts, the node's accounts go offline, and the response has a
+        `warning`.
 
         Required scope: `operator`.
       parameters:
@@ -8233,6 +8235,15 @@ components:
         nodes: {type: array, items: {$ref: "#/components/schemas/ClusterNode"}}
         ring: {$ref: "#/components/schemas/ClusterRing"}
         troubles: {type: array, description: "The problems that the responding node knows of, as sentences.", items: {type: string}}
+        findings:
+          type: array
+          description: "The failed health checks of all nodes. `troubles` repeats each as `NODE: MESSAGE`, unless it is a `notice`."
+          items: {$ref: "#/components/schemas/ClusterFinding"}
+        drained:
+          type: array
+          description: The names of the drained nodes, including those that aren't running. Absent if there are none.
+          items: {type: string}
+        pinned: {$ref: "#/components/schemas/PinnedAccountList"}
         self: {$ref: "#/components/schemas/RespondingNode"}
         redundancy: {$ref: "#/components/schemas/Redundancy"}
         rollback: {$ref: "#/components/schemas/Rollback"}
@@ -8241,6 +8252,38 @@ components:
           type: array
           description: The last 50 joins, losses and drains, newest first. Absent while the node starts.
           items: {$ref: "#/components/schemas/ClusterActivity"}
+    ClusterFinding:
+      type: object
+      description: A health check that a node fails.
+      required: [node, check, effect, since, message]
+      properties:
+        node: {type: string, description: The node's name.}
+        check:
+          type: string
+          description: >-
+            `store`, `whatsapp`, `peers`, `disk`, `memory`, `gomemlimit`, `crashes`, `files`, `clock` or `flags`. Later releases may add
+            others.
+        effect:
+          type: string
+          description: >-
+            What the failure can lead to; the node's `state` shows whether it has. With `leave`, the node hands over its accounts, and with
+            `take_no_more`, it accepts no others. A `report` changes nothing, and neither does a `notice`, which may be intended. Later
+            releases may add others.
+        since: {type: string, format: date-time, description: When the check began to fail.}
+        message: {type: string, description: "The cause and what to do, as sentences whose wording may change."}
+    PinnedAccountList:
+      type: object
+      description: The accounts that an operator has pinned to a node. Absent if there are none.
+      required: [total, items]
+      properties:
+        total: {type: integer, description: The number of pinned accounts.}
+        items: {type: array, description: "The first 100, by ID.", items: {$ref: "#/components/schemas/PinnedAccount"}}
+    PinnedAccount:
+      type: object
+      required: [cliente_id, node]
+      properties:
+        cliente_id: {type: integer, format: int64, description: The account's ID.}
+        node: {type: string, description: The chosen node. The account runs elsewhere while that node can't take it.}
     ClusterActivity:
       type: object
       required: [at, kind, node, lease]
@@ -8319,13 +8362,16 @@ components:
         sessions: {type: integer, minimum: 0}
         owned: {type: integer, description: The number of accounts that the node owns., minimum: 0}
         vouched_by: {type: string}
+        capacity: {type: integer, description: About how many accounts the node can hold in total. Absent if unknown.}
         version: {type: string, description: The version of the node's program.}
         keep_rollback: {type: boolean, description: Whether the node has `--keep-rollback`.}
         pid: {type: integer, description: The node's process ID. Present only with `--emulator` or `--emulator-console`.}
     CommandAccepted:
       type: object
       required: [ok]
-      properties: {ok: {type: boolean, const: true}}
+      properties:
+        ok: {type: boolean, const: true}
+        warning: {type: string, description: Present after a drain if no other node accepts accounts. Its wording may change.}
     Contact:
       allOf:
         - {$ref: "#/components/schemas/Person"}

@@ -3,7 +3,10 @@ package router
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
+
+	"session-manager/router/admin"
 )
 
 func TestTargetAndDrainRoutes(t *testing.T) {
@@ -19,6 +22,7 @@ func TestTargetAndDrainRoutes(t *testing.T) {
 		{"PUT", "/owners/51/target", `{"node":"n2"}`, 200, `{"ok":true}`, `51 to "n2"`},
 		{"DELETE", "/owners/51/target", ``, 200, `{"ok":true}`, `51 to ""`},
 		{"PUT", "/drains/n2", ``, 200, `{"ok":true}`, `drain n2: true`},
+		{"PUT", "/drains/last", ``, 200, `{"ok":true,"warning":"No other node."}`, `drain last: true`},
 		{"DELETE", "/drains/n2", ``, 200, `{"ok":true}`, `drain n2: false`},
 		{"PUT", "/owners/51/target", `{"node":"nowhere"}`, 404,
 			`{"error":true,"code":"NODE_NOT_FOUND","message":"no such node in the cluster: \"nowhere\""}`, ""},
@@ -49,6 +53,12 @@ func TestTargetAndDrainRoutes(t *testing.T) {
 		got.errorBody() != want {
 		t.Errorf("got %d %s, want 503 %s", got.code, got.body, want)
 	}
+
+	w.placementErr = admin.ErrNodeLookup
+	if got := fetch(t, "PUT", "http://"+r.public+"/drains/n2", ""); got.code != 503 || strings.Contains(got.errorBody(), "etcd") {
+		t.Errorf("got %d %s, want a 503 that doesn't blame etcd", got.code, got.body)
+	}
+
 	if got := fetch(t, "PUT", "http://"+exchangePort(t, r)+"/drains/n2", ""); got.code != 404 {
 		t.Errorf("peer port: got %d, want 404", got.code)
 	}

@@ -3,6 +3,8 @@ package endtoend_test
 import (
 	"context"
 	"fmt"
+	"net/http"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -127,4 +129,32 @@ func TestRebalanceMoveAndDrain(t *testing.T) {
 	t.Logf("%d sends, of which the slowest took %v", len(sent), longest.Round(time.Millisecond))
 	f.wantShownOnce(sent)
 	f.wantNoViolations(0)
+}
+
+func TestCrashedNodeCanBeDrained(t *testing.T) {
+	t.Parallel()
+	f := startCluster(t, 1, cluster.Options{Nodes: 2})
+	survivor := f.Nodes()[0]
+	crashed := f.Nodes()[1]
+	f.waitNodesRecorded(2)
+
+	crashed.Kill()
+	testwait.Eventually(t, "the end of the lease", func() bool { return strings.Contains(f.operate("status"), "\n1 node ") })
+	f.mustDo(survivor, http.MethodPut, "/drains/misspelled", 0, nil, http.StatusNotFound, nil)
+
+	if out, want := f.operate("drain", crashed.Name()), crashed.Name()+" has no accounts."; out != want {
+		t.Errorf("drain printed %q, want %q", out, want)
+	}
+	testwait.Eventually(t, "the drain in the status", func() bool {
+		return strings.Contains(f.operate("status"), "Drained and not running: "+crashed.Name())
+	})
+
+	f.must(crashed.Launch())
+	f.waitBodyAt(survivor, "/cluster", `"state":"drained"`)
+	if out := f.operate("drain", survivor.Name()); !strings.Contains(out, "warning: No other node") {
+		t.Errorf("the drain of the last working node printed %q", out)
+	}
+
+	f.operate("drain", crashed.Name(), "--undo")
+	f.waitFailover(f.accounts, survivor)
 }

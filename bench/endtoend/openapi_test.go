@@ -202,6 +202,8 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	must(200, "GET", "/keys/shop", c, nil, nil)
 	must(204, "DELETE", "/keys/shop", c, nil, nil)
 	must(200, "PUT", "/owners/N/target", c, map[string]string{"node": n.Name()}, nil)
+	f.waitBodyAt(n, "/cluster", `"pinned"`)
+	must(200, "GET", "/cluster", 0, nil, nil)
 	must(200, "DELETE", "/owners/N/target", c, nil, nil)
 	must(200, "PUT", "/drains/"+n.Name(), c, nil, nil)
 	must(200, "DELETE", "/drains/"+n.Name(), c, nil, nil)

@@ -186,6 +186,7 @@ var valueDocs = map[string]valueDoc{
 	"move --wait":  {"DURATION", "How long to wait for the move. 0 returns immediately.", ""},
 	"drain NODE":   {"", "Name of the node.", ""},
 	"drain --undo": {"", "Let the node run accounts again.", ""},
+	"drain --yes":  {"", "Don't ask before draining the last working node.", ""},
 	"drain --wait": {"DURATION", "How long to wait until the node has no accounts. 0 returns immediately.", ""},
 
 	"manual PAGE": {"", "Name of the page, such as backups. Omit it for the table of contents.", ""},

@@ -3,8 +3,12 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"net/http"
+	"os"
+	"slices"
 	"time"
 )
 
@@ -56,6 +60,7 @@ func (c *moveCmd) Run(ctx context.Context, s streams) error {
 type drainCmd struct {
 	Node string `arg:""`
 	Undo bool
+	Yes  bool          `env:"-"`
 	Wait time.Duration `default:"60s"`
 	remote
 }
@@ -65,9 +70,23 @@ func (c *drainCmd) Run(ctx context.Context, s streams) error {
 	if c.Undo {
 		return c.do(ctx, http.MethodDelete, "/drains/"+c.Node, nil, nil)
 	}
-	if err := c.do(ctx, http.MethodPut, "/drains/"+c.Node, nil, nil); err != nil {
+
+	if !c.Yes && canAsk(s) {
+		if err := c.confirmIfLast(ctx, os.Stdin, s.err); err != nil {
+			return err
+		}
+	}
+
+	var accepted struct {
+		Warning string `json:"warning"`
+	}
+	if err := c.do(ctx, http.MethodPut, "/drains/"+c.Node, nil, &accepted); err != nil {
 		return err
 	}
+	if accepted.Warning != "" {
+		fmt.Fprintln(s.err, "session-manager: warning:", accepted.Warning)
+	}
+
 	return pollUntil(ctx, c.Wait, func() (bool, string, error) {
 		var cluster struct {
 			Nodes []struct {
@@ -86,6 +105,24 @@ func (c *drainCmd) Run(ctx context.Context, s streams) error {
 		_, err := fmt.Fprintf(s.out, "%s has no accounts.\n", c.Node)
 		return true, "", err
 	})
+}
+
+// confirmIfLast asks before the drain of a running node whose accounts no other node would take. It returns an error if the user declines.
+func (c *drainCmd) confirmIfLast(ctx context.Context, in io.Reader, out io.Writer) error {
+	var cluster clusterStatus
+	if err := c.get(ctx, "/cluster", &cluster); err != nil {
+		return err
+	}
+
+	takesAccounts := func(other string) bool { return other != c.Node && !slices.Contains(cluster.Drained, other) }
+	if !cluster.hasNode(c.Node) || slices.ContainsFunc(cluster.Ring.Members, takesAccounts) {
+		return nil
+	}
+
+	if !ask(ctx, in, out, fmt.Sprintf("No other node accepts accounts, so those of %s will go offline. Drain it anyway?", c.Node)) {
+		return errors.New("the node was not drained")
+	}
+	return nil
 }
 
 // pollUntil calls check until it reports done or fails, for at most timeout. With a timeout of 0 it returns

@@ -9,7 +9,12 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
+
+	"session-manager/node/cluster/health"
 )
+
+// maxPrintedPins keeps the pinned accounts from pushing the problems off the screen.
+const maxPrintedPins = 10
 
 type statusCmd struct {
 	Check bool
@@ -53,8 +58,15 @@ type clusterStatus struct {
 		Version      string `json:"version"`
 		KeepRollback bool   `json:"keep_rollback"`
 	} `json:"nodes"`
-	Troubles []string `json:"troubles"`
+	Ring struct {
+		Members []string `json:"members"`
+	} `json:"ring"`
+	Drained  []string        `json:"drained"`
+	Pinned   *pinStatus      `json:"pinned"`
+	Troubles []string        `json:"troubles"`
+	Findings []findingStatus `json:"findings"`
 	Self     struct {
+		Name     string `json:"name"`
 		Reason   string `json:"reason"`   // why the node isn't ready; empty if it is
 		WhatsApp string `json:"whatsapp"` // why WhatsApp is unreachable; empty if it is reachable
 	} `json:"self"`
@@ -63,18 +75,48 @@ type clusterStatus struct {
 	Backup     *backupStatus     `json:"backup"`
 }
 
+func (c clusterStatus) hasNode(name string) bool {
+	for _, n := range c.Nodes {
+		if n.Name == name {
+			return true
+		}
+	}
+	return false
+}
+
+type findingStatus struct {
+	Node    string        `json:"node"`
+	Check   health.Check  `json:"check"`
+	Effect  health.Effect `json:"effect"`
+	Message string        `json:"message"`
+}
+
+// troubles returns the problems that fail --check. c.Troubles already has every finding that isn't a notice.
 func (c clusterStatus) troubles() []string {
 	all := slices.Clone(c.Troubles)
-	if len(all) == 0 && c.Self.Reason != "" {
+
+	isOwn := func(trouble string) bool { return cmp.Or(c.nodeOf(trouble), c.Self.Name) == c.Self.Name }
+	if c.Self.Reason != "" && !slices.ContainsFunc(all, isOwn) {
 		all = append(all, "not ready: "+c.Self.Reason)
 	}
-	if c.Self.WhatsApp != "" {
+
+	isOwnWhatsApp := func(f findingStatus) bool { return f.Node == c.Self.Name && f.Check == health.WhatsApp }
+	if c.Self.WhatsApp != "" && !slices.ContainsFunc(c.Findings, isOwnWhatsApp) {
 		all = append(all, "cannot reach WhatsApp: "+c.Self.WhatsApp)
 	}
+
 	if r := c.Redundancy; r != nil && r.Expected && r.Survives != nil && !*r.Survives {
 		all = append(all, "the cluster's redundancy is lost")
 	}
 	return all
+}
+
+// nodeOf returns the node with whose name a trouble starts, or "". Unlike c.Findings, this also covers TLS mismatches and release 1.1.
+func (c clusterStatus) nodeOf(trouble string) string {
+	if name, _, _ := strings.Cut(trouble, ": "); name == c.Self.Name || c.hasNode(name) {
+		return name
+	}
+	return ""
 }
 
 func (c clusterStatus) print(out io.Writer) error {
@@ -99,8 +141,14 @@ func (c clusterStatus) print(out io.Writer) error {
 		return err
 	}
 
-	for _, trouble := range c.troubles() {
-		fmt.Fprintln(out, "TROUBLE on the responding node:", trouble)
+	c.printProblems(out)
+	for _, node := range c.Drained {
+		if !c.hasNode(node) {
+			fmt.Fprintf(out, "Drained and not running: %s (to undo: session-manager drain %[1]s --undo)\n", node)
+		}
+	}
+	if c.Pinned != nil {
+		c.Pinned.print(out)
 	}
 	if c.Backup != nil {
 		c.Backup.print(out)
@@ -114,6 +162,41 @@ func (c clusterStatus) print(out io.Writer) error {
 		c.Redundancy.print(out)
 	}
 	return nil
+}
+
+func (c clusterStatus) printProblems(out io.Writer) {
+	for _, trouble := range c.troubles() {
+		if c.nodeOf(trouble) == "" {
+			trouble = "the responding node: " + trouble
+		}
+		fmt.Fprintln(out, "TROUBLE on", trouble)
+	}
+
+	for _, f := range c.Findings {
+		if f.Effect == health.Notice {
+			fmt.Fprintf(out, "NOTICE on %s: %s\n", f.Node, f.Message)
+		}
+	}
+}
+
+type pinStatus struct {
+	Total int `json:"total"`
+	Items []struct {
+		Cliente uint64 `json:"cliente_id"`
+		Node    string `json:"node"`
+	} `json:"items"`
+}
+
+func (p pinStatus) print(out io.Writer) {
+	fmt.Fprintln(out, "Pinned accounts:", p.Total)
+
+	shown := p.Items[:min(len(p.Items), maxPrintedPins)]
+	for _, pin := range shown {
+		fmt.Fprintf(out, "  - %d to %s\n", pin.Cliente, pin.Node)
+	}
+	if rest := p.Total - len(shown); rest > 0 {
+		fmt.Fprintf(out, "  - and %d more (--json lists %d)\n", rest, len(p.Items))
+	}
 }
 
 type backupStatus struct {

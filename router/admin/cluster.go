@@ -87,13 +87,16 @@ func (h *Handler) Owner(_ context.Context, req *call.Request) call.Response {
 // ErrUnknownNode means that a command names a node that is not in the cluster.
 var ErrUnknownNode = errors.New("no such node in the cluster")
 
+// ErrNodeLookup means that a command names a node that may be missing or may not exist.
+var ErrNodeLookup = errors.New("no such node is running, and the database could not list the missing ones")
+
 // Placement stores an operator's placement overrides, which last until they are removed. Both methods can return
 // ErrUnknownNode.
 type Placement interface {
 	// SetTarget pins an account to a node. An empty node returns the account to its place on the ring.
 	SetTarget(ctx context.Context, c ownership.Cliente, node string) error
-	// SetDrain starts or stops draining a node of its accounts.
-	SetDrain(ctx context.Context, node string, drain bool) error
+	// SetDrain starts or stops draining a node of its accounts. The warning is empty unless no other node can take them.
+	SetDrain(ctx context.Context, node string, drain bool) (warning string, err error)
 }
 
 // Placement commands use PUT and DELETE because browsers don't send those across origins without a preflight. That
@@ -126,27 +129,32 @@ func (h *Handler) target(ctx context.Context, req *call.Request, node string) ca
 	if err != nil {
 		return req.Reject(codes.InvalidClientID)
 	}
-	return placementResponse(req, h.cfg.Placement.SetTarget(ctx, c, node))
+	return placementResponse(req, "", h.cfg.Placement.SetTarget(ctx, c, node))
 }
 
 // Drain handles PUT /drains/{node}, which moves all accounts away from a node.
 func (h *Handler) Drain(ctx context.Context, req *call.Request) call.Response {
-	return placementResponse(req, h.cfg.Placement.SetDrain(ctx, req.Arg("node"), true))
+	warning, err := h.cfg.Placement.SetDrain(ctx, req.Arg("node"), true)
+	return placementResponse(req, warning, err)
 }
 
 // Undrain handles DELETE /drains/{node}.
 func (h *Handler) Undrain(ctx context.Context, req *call.Request) call.Response {
-	return placementResponse(req, h.cfg.Placement.SetDrain(ctx, req.Arg("node"), false))
+	warning, err := h.cfg.Placement.SetDrain(ctx, req.Arg("node"), false)
+	return placementResponse(req, warning, err)
 }
 
-func placementResponse(req *call.Request, err error) call.Response {
+func placementResponse(req *call.Request, warning string, err error) call.Response {
 	switch {
 	case err == nil:
 		return call.JSON(http.StatusOK, struct {
-			OK bool `json:"ok"`
-		}{true})
+			OK      bool   `json:"ok"`
+			Warning string `json:"warning,omitempty"`
+		}{true, warning})
 	case errors.Is(err, ErrUnknownNode):
 		return req.Reject(codes.NodeNotFound, err.Error())
+	case errors.Is(err, ErrNodeLookup):
+		return req.Reject(codes.CommandNotAccepted, err.Error())
 	}
 	return req.Reject(codes.CommandNotAccepted, "etcd did not accept the command: "+err.Error())
 }

@@ -252,7 +252,7 @@ func dismissNode(ctx context.Context, req *call.Request, source Overviews) (call
 	}
 	for _, n := range nodes {
 		if n.Name == req.Arg("node") {
-			return placementResponse(req, nil), source.DismissNode(ctx, n.Name)
+			return placementResponse(req, "", nil), source.DismissNode(ctx, n.Name)
 		}
 	}
 	return req.Reject(codes.NodeNotFound, "No missing node has this name"), nil

@@ -3,6 +3,7 @@ package etcd
 import (
 	"context"
 	"maps"
+	"slices"
 	"strings"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -107,4 +108,11 @@ func (v *View) Drained(node string) bool {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
 	return v.directives.drains[node]
+}
+
+// Drains returns the names of all drained nodes, sorted, including those that aren't running.
+func (v *View) Drains() []string {
+	v.mu.RLock()
+	defer v.mu.RUnlock()
+	return slices.Sorted(maps.Keys(v.directives.drains))
 }

@@ -99,11 +99,11 @@ func (b *backend) SetTarget(ctx context.Context, c ownership.Cliente, node strin
 }
 
 // SetDrain starts or ends the drain of a node.
-func (b *backend) SetDrain(ctx context.Context, node string, drain bool) error {
+func (b *backend) SetDrain(ctx context.Context, node string, drain bool) (warning string, err error) {
 	if a := b.app.Load(); a != nil {
 		return a.SetDrain(ctx, node, drain)
 	}
-	return errStarting
+	return "", errStarting
 }
 
 // startupTroubles returns the reason why the components aren't up yet, in the form that /cluster uses.

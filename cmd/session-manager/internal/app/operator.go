@@ -2,7 +2,6 @@ package app
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"time"
 
@@ -12,7 +11,6 @@ import (
 	"session-manager/node/cluster/liveness"
 	"session-manager/node/ownership"
 	"session-manager/node/store/migrations"
-	"session-manager/router/admin"
 )
 
 // clusterInfo is the body of /cluster.
@@ -27,6 +25,8 @@ type clusterInfo struct {
 	Rollback   *rollbackInfo     `json:"rollback,omitempty"` // nil while the node starts
 	Backup     *backupInfo       `json:"backup,omitempty"`   // nil without a backup container
 	Activity   []activity.Entry  `json:"activity,omitempty"` // empty while the node starts
+	Drained    []string          `json:"drained,omitempty"`
+	Pinned     pinList           `json:"pinned,omitzero"`
 }
 
 // selfInfo describes the responding node, including details that /readyz and /health hide from unauthenticated callers.
@@ -84,6 +84,7 @@ func (a *app) clusterInfo() clusterInfo {
 	info := clusterInfo{
 		Nodes: []nodeInfo{}, Ring: ringInfo{Members: a.placement.RingMembers(), Revision: a.view.Revision()}, Troubles: a.troubles(),
 		Findings: a.findings(), Redundancy: a.redundancy.Report(), Rollback: a.rollbackInfo(), Activity: a.activity.List(),
+		Drained: a.view.Drains(), Pinned: listPins(a.view.Targets()),
 	}
 	for _, m := range liveness.TLSMismatches(a.view.Members()) {
 		if m.Name != a.opts.Name {
@@ -139,22 +140,6 @@ func (a *app) ownerInfo(c ownership.Cliente) ownerInfo {
 		info.VouchedBy = nonEmpty(vouchedByEtcd)
 	}
 	return info
-}
-
-// SetTarget records the node to which an operator has pinned an account. An empty node leaves the account to the ring.
-func (a *app) SetTarget(ctx context.Context, c ownership.Cliente, node string) error {
-	if _, ok := a.view.Member(node); node != "" && !ok {
-		return fmt.Errorf("%w: %q", admin.ErrUnknownNode, node)
-	}
-	return a.etcd.PutTarget(ctx, c, node)
-}
-
-// SetDrain records whether an operator wants a node to own no accounts.
-func (a *app) SetDrain(ctx context.Context, node string, drain bool) error {
-	if _, ok := a.view.Member(node); !ok && (drain || !a.view.Drained(node)) {
-		return fmt.Errorf("%w: %q", admin.ErrUnknownNode, node)
-	}
-	return a.etcd.PutDrain(ctx, node, drain)
 }
 
 func nonEmpty(s string) *string {

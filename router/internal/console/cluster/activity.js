@@ -15,7 +15,7 @@ function change({kind, node}) {
     case "lost": return t("{node} lost contact with the cluster", {node});
     case "drained": return t("{node} was drained", {node});
     case "resting": return t("{node} stopped accepting accounts", {node});
-    case "cutoff": return t("{node} was isolated from the database or WhatsApp", {node});
+    case "cutoff": return t("{node} left service after failing a health check", {node});
     case "ready": return t("{node} returned to service", {node});
     default: return `${node}: ${kind}`;
   }

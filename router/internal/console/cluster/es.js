@@ -28,10 +28,10 @@ export default {
   "Features that would prevent it are rejected until all nodes run without --keep-rollback.":
     "Las funciones que lo impedirían se rechazan hasta que todos los nodos se ejecuten sin --keep-rollback.",
   "Full": "Lleno",
+  "If it starts again, it won't accept accounts until you return it to service.":
+    "Si vuelve a iniciarse, no aceptará cuentas hasta que lo vuelvas a poner en servicio.",
+  "Impaired": "Con fallas",
   "In service": "En servicio",
-  "Isolated": "Aislado",
-  "It accepts no accounts for a minute, and for longer after each further loss. Check the node's load and its connection to etcd.":
-    "No acepta cuentas durante un minuto, o más tras cada nueva pérdida. Revisa la carga del nodo y su conexión a etcd.",
   "Its accounts keep running, but it can't take over others. If this affects all nodes, failover stops working.":
     "Sus cuentas siguen funcionando, pero no puede asumir otras. Si afecta a todos los nodos, no habrá conmutación por error.",
   "Its accounts will move to other nodes without losing data. It won't accept accounts until you return it to service.":
@@ -73,6 +73,7 @@ export default {
     "La base de datos oculta su replicación o este nodo se está iniciando.",
   "The database is read-only or full, or its synchronous standby is down. Sending resumes when it accepts writes again.":
     "La base de datos está llena, es de solo lectura o perdió su réplica síncrona. Los envíos se reanudarán cuando acepte escrituras.",
+  "The drain was undone.": "Se deshizo el vaciado.",
   "The node checks for a newer version every 10 minutes and on SIGHUP.":
     "El nodo busca una versión más reciente cada 10 minutos y al recibir SIGHUP.",
   "The node is more than one TLS step away from the other nodes, or trusts a different CA.":
@@ -100,20 +101,33 @@ export default {
   "its {accounts} accounts were back {time}": "sus {accounts} cuentas volvieron {time}",
   "only {back} of its {accounts} accounts came back, {time}": "solo se logró reconectar {back} de sus {accounts} cuentas, {time}",
   "within about {seconds}": "en unos {seconds} o menos",
+  "{node} accepts no accounts for now": "{node} no acepta cuentas por ahora",
+  "{node} can't reach WhatsApp": "{node} no puede conectarse a WhatsApp",
   "{node} can't reach WhatsApp: {why}": "{node} no puede conectarse a WhatsApp: {why}",
   "{node} can't reach etcd": "{node} no puede conectarse a etcd",
+  "{node} can't write to its disk": "{node} no puede escribir en su disco",
+  "{node} can't write to the database": "{node} no puede escribir en la base de datos",
   "{node} failed": "{node} falló",
+  "{node} fails the health check “{check}”": "{node} no supera la comprobación de estado «{check}»",
+  "{node} has a broken connection with other nodes": "{node} tiene problemas de conexión con otros nodos",
+  "{node} has a different time than the database": "{node} tiene una hora distinta a la de la base de datos",
+  "{node} has crashed repeatedly": "{node} se cayó varias veces",
+  "{node} has different flags than other nodes": "{node} tiene opciones distintas a las de otros nodos",
+  "{node} has just joined, has lost its lease repeatedly, or doesn't match the cluster. If this lasts, read its log.":
+    "{node} acaba de unirse, perdió su concesión varias veces o no coincide con el clúster. Si esto persiste, lee su registro.",
+  "{node} has no space for more files": "{node} no tiene espacio para más archivos",
   "{node} is back in service.": "{node} volvió a estar en servicio.",
+  "{node} is close to GOMEMLIMIT": "{node} está cerca de GOMEMLIMIT",
   "{node} is down": "{node} está fuera de servicio",
   "{node} is full": "{node} está lleno",
   "{node} is not ready: {why}": "{node} no está listo: {why}",
-  "{node} is resting after repeated lease losses": "{node} está en pausa tras perder su concesión varias veces",
+  "{node} is short of memory": "{node} tiene poca memoria disponible",
   "{node} joined the cluster": "{node} se unió al clúster",
+  "{node} left service after failing a health check": "{node} salió de servicio tras fallar una comprobación de estado",
   "{node} lost contact with the cluster": "{node} perdió el contacto con el clúster",
   "{node} returned to service": "{node} volvió a estar en servicio",
   "{node} shut down": "{node} se apagó",
   "{node} stopped accepting accounts": "{node} dejó de aceptar cuentas",
   "{node} was dismissed.": "Se descartó {node}.",
   "{node} was drained": "Se vació {node}",
-  "{node} was isolated from the database or WhatsApp": "{node} quedó aislado de la base de datos o de WhatsApp",
 };

@@ -5,6 +5,7 @@ import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
 import {ErrorState, Loading, Notice, PageHeader} from "../lib/ui.js";
 import {Activity} from "./activity.js";
+import {titleOf} from "./findings.js";
 import {Nodes, rowsOf} from "./nodes.js";
 import {usePoll} from "./status.js";
 import {problemsOf} from "./troubleshooting.js";
@@ -34,7 +35,7 @@ export default function ClusterView() {
   const {data, error, isStale, reload} = usePoll(load, 1000);
   const header = html`<${PageHeader} title=${t("Cluster")} description=${t("The nodes that run your accounts.")} />`;
   if (!data) return html`${header}${error ? html`<${ErrorState} error=${error} retry=${reload} />` : html`<${Loading} />`}`;
-  const rows = rowsOf(data.cluster.nodes, data.missing);
+  const rows = rowsOf(data.cluster, data.missing);
   return html`${header}
     <${Health} status=${data} isStale=${isStale} />
     <${Nodes} rows=${rows} self=${data.cluster.self.name} isStale=${isStale} reload=${reload} />
@@ -45,6 +46,7 @@ export default function ClusterView() {
 /** @param {{status: Status, isStale: boolean}} props */
 function Health({status: {cluster, missing, missingError}, isStale}) {
   const problems = problemsOf(cluster, missing);
+  const notices = cluster.findings?.filter(f => f.effect === "notice") ?? [];
   const accounts = formatCount(cluster.nodes.reduce((sum, n) => sum + n.owned, 0));
   return html`<div id="health" class="stack tight" role="status">
     ${isStale && html`<${Notice} tone="warn" title=${t("The cluster's status is unknown.")}>
@@ -55,6 +57,7 @@ function Health({status: {cluster, missing, missingError}, isStale}) {
     ${!isStale && !missingError && !problems.length && html`<${Notice} tone="good" title=${t("The cluster is healthy.")}>
       ${t("Nodes: {nodes}. Running accounts: {accounts}.", {nodes: cluster.nodes.length, accounts})}
     <//>`}
+    ${notices.map(f => html`<${Notice} key=${titleOf(f)} title=${titleOf(f)}><${Causes} causes=${[f.message]} /><//>`)}
     ${!isStale && cluster.redundancy && html`<${Redundancy} report=${cluster.redundancy} />`}
     ${!isStale && cluster.backup && html`<${Backup} backup=${cluster.backup} />`}
   </div>`;

@@ -17,7 +17,10 @@ import {useLoad, useNow} from "../lib/hooks.js";
 /**
  * @typedef {object} Cluster The response of GET /cluster.
  * @property {ClusterNode[]} nodes
+ * @property {import("#api").ClusterRing} ring
+ * @property {string[]} [drained]
  * @property {string[]} troubles
+ * @property {import("#api").ClusterFinding[]} [findings]
  * @property {import("#api").Redundancy} [redundancy]
  * @property {import("#api").Rollback} [rollback]
  * @property {import("#api").Backup} [backup]

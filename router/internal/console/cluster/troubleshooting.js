@@ -1,13 +1,12 @@
 // Advice for cluster problems. Texts without a placeholder quote deploy/docs/troubleshooting.md, which console_test.go checks.
 import {t} from "../lib/i18n.js";
 import {describe} from "./activity.js";
+import {titleOf} from "./findings.js";
 
 const advice = {
   down: t("The process, its machine or the network has failed. Other nodes take over its accounts within seconds."),
   store: t("Its accounts keep running, but it can't take over others. If this affects all nodes, failover stops working."),
   whatsapp: t("Check the connection from this machine to web.whatsapp.com on port 443, or to --proxy."),
-  resting:
-    t("It accepts no accounts for a minute, and for longer after each further loss. Check the node's load and its connection to etcd."),
   redundancy: t("Losing a machine now could stop all accounts or lose data."),
   full: t("Raise the limit or add nodes."),
 };
@@ -33,7 +32,7 @@ const troubles = [
 ];
 
 /**
- * problemsOf returns the cluster's problems with advice, starting with the nodes that are down.
+ * problemsOf returns the cluster's problems with advice, starting with the nodes that are down. Notices aren't problems.
  * @param {import("./status.js").Cluster | null | undefined} cluster @param {import("#api").MissingNode[]} missing
  * @returns {{title: string, advice: string, since?: string, causes?: string[]}[]}
  */
@@ -47,18 +46,30 @@ export function problemsOf(cluster, missing) {
   /** @type {ReturnType<typeof problemsOf>} */
   const all = missing.map(n => down(n.name, n.last_seen_at));
   if (!cluster) return all;
+
+  const findings = cluster.findings?.filter(f => f.effect !== "notice") ?? [];
+  all.push(...findings.map(f => ({title: titleOf(f), advice: "", since: f.since, causes: [f.message]})));
+  /** fails reports whether a finding already explains a node's condition. @param {string} node @param {string[]} checks */
+  const fails = (node, ...checks) => findings.some(f => f.node === node && f.effect !== "report" && checks.includes(f.check));
+
   /** @param {string} title @param {string} [help] */
   const add = (title, help = troubles.find(([pattern]) => pattern.test(title))?.[1] ?? "") => all.push({title, advice: help});
   for (const {name: node, alive, vouched_by: vouchedBy, state} of cluster.nodes) {
     if (!alive && !missing.some(n => n.name === node)) all.push(down(node));
     if (alive && vouchedBy === "store") add(t("{node} can't reach etcd", {node}), advice.store);
-    if (state === "resting") add(t("{node} is resting after repeated lease losses", {node}), advice.resting);
-    if (state === "full") add(t("{node} is full", {node}), advice.full);
+    if (state === "full" && !fails(node, "memory", "gomemlimit")) add(t("{node} is full", {node}), advice.full);
+    if (state === "resting" && !fails(node, "crashes", "peers")) {
+      add(t("{node} accepts no accounts for now", {node}),
+        t("{node} has just joined, has lost its lease repeatedly, or doesn't match the cluster. If this lasts, read its log.", {node}));
+    }
   }
-  for (const text of new Set(cluster.troubles)) add(text);
+
+  const otherTroubles = cluster.troubles.filter(text => !findings.some(f => text === `${f.node}: ${f.message}`));
+  for (const text of new Set(otherTroubles)) add(text);
+
   const {name: node, ready, reason, whatsapp} = cluster.self;
-  if (whatsapp) add(t("{node} can't reach WhatsApp: {why}", {node, why: whatsapp}), advice.whatsapp);
-  if (!ready && !cluster.troubles.length) add(t("{node} is not ready: {why}", {node, why: reason}));
+  if (whatsapp && !fails(node, "whatsapp")) add(t("{node} can't reach WhatsApp: {why}", {node, why: whatsapp}), advice.whatsapp);
+  if (!ready && !otherTroubles.length && !fails(node, "store", "peers", "disk")) add(t("{node} is not ready: {why}", {node, why: reason}));
   if (cluster.redundancy?.expected && cluster.redundancy.survives_machine_loss === false) {
     all.push({title: t("Redundancy is lost"), advice: advice.redundancy, causes: cluster.redundancy.problems});
   }

@@ -86,7 +86,8 @@ function groupsOf(a, cluster) {
   const unlistedNodes = a.missing_nodes ? a.missing_nodes.total - a.missing_nodes.items.length : 0;
   return [
     {icon: "server", tone: "bad", action: t("View cluster"), total: cluster.length + unlistedNodes,
-      entries: cluster.map(p => ({key: p.title, title: p.title, detail: p.advice, since: p.since, link: href("cluster")}))},
+      entries: cluster.map(({title, advice, causes = [], since}) =>
+        ({key: title, title, detail: advice || causes.join(" "), since, link: href("cluster")}))},
     {icon: "ban", tone: "bad", action: t("View account"),
       ...ofAccounts(a.restricted_accounts, "connection", account => [t("WhatsApp has restricted {account}", {account})])},
     {icon: "unlink", tone: "bad", action: t("Link again"),
