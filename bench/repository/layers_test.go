@@ -69,7 +69,7 @@ var layers = [][]string{
 	{"node/cluster/etcd", "node/cluster/claims"},
 	{"node/cluster/health"},
 	{"node/cluster/liveness", "node/cluster/takeover", "node/cluster/internal/fake"},
-	{"node/cluster/placement", "node/cluster/liveness/livenesstest"},
+	{"node/cluster/placement", "node/cluster/retention", "node/cluster/liveness/livenesstest"},
 	{"node/cluster/reconcile", "node/cluster/activity"},
 
 	// HTTP and forwarding.

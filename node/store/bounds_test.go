@@ -118,6 +118,66 @@ INSERT INTO outbox (cliente, message_id, chat, sender, sent_at, kind, payload, c
 	VALUES (5, 'OLD', '900000000002@lid', '900000000002@lid', 1, 'text', 'x', 1);
 `
 
+// storeOldRows gives each expiring table rows from the start of 1970, and returns a function that counts them.
+func storeOldRows(t *testing.T, s *store.Store, expiring map[string]expiry) func(table string) string {
+	storetest.Exec(t, s, rowsToExpire)
+	for _, table := range schema.Tables {
+		if table.Expiry.Column != "" && table.Account != "" && len(storetest.Column(t, s, "SELECT 1 FROM "+table.Name)) == 0 {
+			insertAnyRow(t, s, table, 5, nil)
+		}
+	}
+
+	countOld := func(table string) string {
+		condition := strings.ReplaceAll(cmp.Or(expiring[table].old, "true"), ", ", " AND ")
+		return storetest.Column(t, s, "SELECT count(*) FROM "+table+" WHERE "+condition)[0]
+	}
+	for table, e := range expiring {
+		if e.old != "" {
+			storetest.Exec(t, s, "UPDATE "+table+" SET "+e.old)
+		}
+		if countOld(table) == "0" {
+			t.Errorf("The test has no row in %s. Add one to rowsToExpire.", table)
+		}
+	}
+	return countOld
+}
+
+func TestNodeWhoseClockIsAheadDeletesNothingEarly(t *testing.T) {
+	t.Parallel()
+	url := storetest.EmptyPostgres(t) + "&search_path=public,pg_catalog"
+	storetest.LoadSchema20(t, url)
+	storetest.Exec(t, storetest.Open(t, url, "upgrader"),
+		"CREATE FUNCTION public.clock_timestamp() RETURNS timestamptz LANGUAGE sql AS 'SELECT to_timestamp(0.000002)'")
+
+	s := storetest.Open(t, url, "n2")
+	a, _ := storetest.Acquire(t, s, 5, 21)
+	expiring := expiringTables(t, s, a)
+	countOld := storeOldRows(t, s, expiring)
+
+	for table, e := range expiring {
+		if e.old == "" || table == "acts" { // its IDs can't express a cutoff before 1970
+			continue
+		}
+		if err := e.clean(storetest.Context(t)); err != nil || countOld(table) == "0" {
+			t.Errorf("%s has lost rows that are new by the database's clock: %v", table, err)
+		}
+	}
+}
+
+func TestAuditEntryFromTheFutureDeletesNoOthers(t *testing.T) {
+	t.Parallel()
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
+		for _, at := range []time.Time{time.Now(), time.Now().AddDate(1, 0, 0)} {
+			storetest.Must(t, s.Audit.PutAuditEntry(storetest.Context(t), account.AuditEntry{At: at}))
+		}
+
+		if left := storetest.Column(t, s, "SELECT id FROM acts"); len(left) != 2 {
+			t.Errorf("got the entries %v, want both", left)
+		}
+	})
+}
+
 // TestEveryTableIsBounded requires a declared bound for each table, and checks it against a database with data.
 func TestEveryTableIsBounded(t *testing.T) {
 	t.Parallel()
@@ -127,25 +187,7 @@ func TestEveryTableIsBounded(t *testing.T) {
 		a, _ := storetest.Acquire(t, s, 5, 21)
 		expiring := expiringTables(t, s, a)
 		checkDeclared(t, s, expiring)
-		storetest.Exec(t, s, rowsToExpire)
-		for _, table := range schema.Tables {
-			if table.Expiry.Column != "" && table.Account != "" && len(storetest.Column(t, s, "SELECT 1 FROM "+table.Name)) == 0 {
-				insertAnyRow(t, s, table, 5, nil)
-			}
-		}
-
-		countOld := func(table string) string {
-			condition := strings.ReplaceAll(cmp.Or(expiring[table].old, "true"), ", ", " AND ")
-			return storetest.Column(t, s, "SELECT count(*) FROM "+table+" WHERE "+condition)[0]
-		}
-		for table, e := range expiring {
-			if e.old != "" {
-				storetest.Exec(t, s, "UPDATE "+table+" SET "+e.old)
-			}
-			if countOld(table) == "0" {
-				t.Errorf("The test has no row in %s. Add one to rowsToExpire.", table)
-			}
-		}
+		countOld := storeOldRows(t, s, expiring)
 		for _, table := range slices.Sorted(maps.Keys(expiring)) {
 			if err := expiring[table].clean(storetest.Context(t)); err != nil || countOld(table) != "0" {
 				t.Errorf("%s still has %s old rows: %v", table, countOld(table), err)

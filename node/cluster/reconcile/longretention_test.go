@@ -21,7 +21,7 @@ func TestFilesAndLongLogsFollowTheRetention(t *testing.T) {
 	const day = 24 * time.Hour
 	for events, wantFileAge := range map[time.Duration]time.Duration{7 * day: 35 * day, 90 * day: 90 * day, 0: 0} {
 		store := &fileAgeStore{fakeStore: fakeStore{excess: 1}}
-		for _, j := range (&Retention{Events: events, Store: store}).jobs() {
+		for _, j := range (&Retention{Periods: fixedPeriods(events, 0), Store: store}).jobs() {
 			if j.table != "events" && j.table != "files" {
 				continue
 			}

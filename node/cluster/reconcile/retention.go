@@ -8,6 +8,7 @@ import (
 
 	"session-manager/node/cluster/claims"
 	"session-manager/node/cluster/placement"
+	"session-manager/node/cluster/retention"
 	"session-manager/node/ownership"
 	"session-manager/node/store/purge"
 	"session-manager/node/store/schema"
@@ -26,7 +27,7 @@ const (
 	crashMaxAge    = 7 * 24 * time.Hour // how long crash records are kept; they don't matter after the quarantine
 	unpairedMaxAge = time.Hour          // age at which an account without an owner that was never paired is deleted
 	// maxEvents is how many events the log of one account keeps, some 500 MB. An account with more than one event per second keeps
-	// less than Retention.Events. There is no such limit if events are kept forever.
+	// less than the retention. There is no such limit if events are kept forever.
 	maxEvents       = 1_000_000
 	heartbeatMaxAge = 24 * time.Hour // age at which a heartbeat row is deleted; new owners need it only for seconds
 )
@@ -49,8 +50,7 @@ const MinRetention = time.Hour
 // disagree about that, both delete the same rows, which is harmless.
 type Retention struct {
 	Node      string
-	Keep      time.Duration // retention of sends; 0: forever
-	Events    time.Duration // retention of events and finished outbox items; 0: forever
+	Periods   func(context.Context) (retention.Periods, error) // determines the retentions that are in force now
 	Keeper    *claims.Keeper
 	Placement *placement.Placement
 	Owned     func(c ownership.Cliente) bool // reports whether any node owns the account
@@ -88,17 +88,15 @@ func (r *Retention) jobs() []*job {
 		r.unpairedJob(),
 		batchedJob("devices", 0, r.Store.PruneDevices),
 		// Dead letters of deleted events can't be redelivered, nor those of deleted webhooks.
-		batchedJob("dead_letters", r.Events, r.Store.PruneDeadLetters),
-		batchedJob("needs_person", r.Events, r.Store.ExpireWaits),
+		r.eventsJob("dead_letters", r.Store.PruneDeadLetters),
+		r.eventsJob("needs_person", r.Store.ExpireWaits),
 		r.textsJob(),
 		r.sweepJob(),
-	}
-	if r.Events > 0 {
-		jobs = append(jobs, batchedJob("events", 0, trimEvents), batchedJob("files", max(r.Events, minFileRetention), r.Store.PruneFiles))
-		jobs = append(jobs, batchedJob("events", r.Events, r.Store.PruneEvents), batchedJob("outbox_items", r.Events, r.Store.PruneOutbox))
-	}
-	if r.Keep > 0 {
-		jobs = append(jobs, r.sendsJob())
+		r.eventsJob("events", unlessForever(0, trimEvents)),
+		r.eventsJob("files", unlessForever(minFileRetention, r.Store.PruneFiles)),
+		r.eventsJob("events", unlessForever(0, r.Store.PruneEvents)),
+		r.eventsJob("outbox_items", unlessForever(0, r.Store.PruneOutbox)),
+		r.sendsJob(),
 	}
 	return slices.Concat(jobs, r.declaredJobs(), r.planJobs())
 }
@@ -122,19 +120,44 @@ func (r *Retention) planJobs() (jobs []*job) {
 // declaredJobs returns a job for each table that expires by a column.
 func (r *Retention) declaredJobs() (jobs []*job) {
 	for _, table := range schema.Tables {
-		if table.Expiry.Column == "" || table.Expiry.FollowsEvents && r.Events == 0 {
+		if table.Expiry.Column == "" {
 			continue
 		}
-		age := table.Expiry.Age
-		if table.Expiry.FollowsEvents {
-			age = max(age, r.Events)
+		prune := func(ctx context.Context, age time.Duration, limit int) (int64, error) {
+			return r.Store.PruneTable(ctx, table.Name, age, limit)
 		}
 
-		jobs = append(jobs, batchedJob(table.Name, age, func(ctx context.Context, age time.Duration, limit int) (int64, error) {
-			return r.Store.PruneTable(ctx, table.Name, age, limit)
-		}))
+		if table.Expiry.FollowsEvents {
+			jobs = append(jobs, r.eventsJob(table.Name, unlessForever(table.Expiry.Age, prune)))
+		} else {
+			jobs = append(jobs, batchedJob(table.Name, table.Expiry.Age, prune))
+		}
 	}
 	return jobs
+}
+
+// pruneFunc deletes at most limit rows that are older than age, and returns how many.
+type pruneFunc func(ctx context.Context, age time.Duration, limit int) (int64, error)
+
+// eventsJob is a batchedJob whose age is the retention of events, which it determines again for each batch.
+func (r *Retention) eventsJob(table string, prune pruneFunc) *job {
+	return batchedJob(table, 0, func(ctx context.Context, _ time.Duration, limit int) (int64, error) {
+		periods, err := r.Periods(ctx)
+		if err != nil {
+			return 0, err
+		}
+		return prune(ctx, periods.Events, limit)
+	})
+}
+
+// unlessForever returns a pruneFunc that deletes nothing if the age is 0, and otherwise nothing younger than minAge.
+func unlessForever(minAge time.Duration, prune pruneFunc) pruneFunc {
+	return func(ctx context.Context, age time.Duration, limit int) (int64, error) {
+		if age == 0 {
+			return 0, nil
+		}
+		return prune(ctx, max(age, minAge), limit)
+	}
 }
 
 // unbatchedJob deletes the rows of a small table that are older than age.
@@ -146,7 +169,7 @@ func unbatchedJob(table string, age time.Duration, prune func(context.Context, t
 }
 
 // batchedJob deletes the rows of a table that are older than age, until a batch isn't full.
-func batchedJob(table string, age time.Duration, prune func(context.Context, time.Duration, int) (int64, error)) *job {
+func batchedJob(table string, age time.Duration, prune pruneFunc) *job {
 	return &job{table: table, interval: cleanInterval, step: func(ctx context.Context) (int64, bool, error) {
 		n, err := prune(ctx, age, cleanBatch)
 		return n, n >= cleanBatch, err
@@ -156,11 +179,16 @@ func batchedJob(table string, age time.Duration, prune func(context.Context, tim
 // sendsJob deletes old idempotency keys, and logs it if they were many.
 func (r *Retention) sendsJob() *job {
 	var total int64
-	return batchedJob("sends", r.Keep, func(ctx context.Context, age time.Duration, limit int) (int64, error) {
-		n, err := r.Store.PruneSends(ctx, age, limit)
+	return batchedJob("sends", 0, func(ctx context.Context, _ time.Duration, limit int) (int64, error) {
+		periods, err := r.Periods(ctx)
+		if err != nil || periods.Keys == 0 {
+			return 0, err
+		}
+
+		n, err := r.Store.PruneSends(ctx, periods.Keys, limit)
 		if total += n; n < int64(limit) {
 			if total >= cleanLogRows {
-				r.Log.Info("deleted old idempotency keys", "rows", total, "older_than", age.String())
+				r.Log.Info("deleted old idempotency keys", "rows", total, "older_than", periods.Keys.String())
 			}
 			total = 0
 		}

@@ -28,7 +28,7 @@ func (s *planStore) ExpireWaits(context.Context, time.Duration, int) (int64, err
 func TestPlansApplyWhenEventsAreKeptForever(t *testing.T) {
 	want := []string{"needs_person", "events", "files", "outbox_items"}
 	store := &planStore{}
-	for _, j := range (&Retention{Store: store}).jobs() {
+	for _, j := range (&Retention{Periods: fixedPeriods(0, 0), Store: store}).jobs() {
 		if slices.Contains(want, j.table) {
 			_, _, _ = j.step(t.Context())
 		}

@@ -183,7 +183,7 @@ func withRetention(
 		var lines syncbuffer.Buffer
 		f := &fakeStore{sends: cleanLogRows, texts: cleanBatch + 1, heartbeats: 3}
 		m := &rebalancerTest{Node: l, changed: &notify.Change{}}
-		c := &Retention{Node: "n1", Keep: keep, Events: 7 * 24 * time.Hour,
+		c := &Retention{Node: "n1", Periods: fixedPeriods(7*24*time.Hour, keep),
 			Keeper: l.Keeper, Placement: &placement.Placement{Config: placement.Config{Targets: m}}, Store: f,
 			Owned: func(c ownership.Cliente) bool { return c == 7 }, Suspended: f.onHold.Load,
 			Log: slog.New(slog.NewTextHandler(&lines, nil)), Metrics: NewMetrics(prometheus.NewRegistry())}

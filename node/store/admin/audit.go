@@ -33,8 +33,13 @@ func (l *AuditLog) PutAuditEntry(ctx context.Context, entry account.AuditEntry) 
 	if err != nil {
 		return l.db.WrapError(err)
 	}
+
+	now, err := l.db.Now(ctx) // entry.At is from this node's clock, which may be ahead
+	if err != nil {
+		return err
+	}
 	var cutoff ulid.ULID
-	if err := cutoff.SetTime(ulid.Timestamp(entry.At.Add(-AuditRetention))); err != nil {
+	if err := cutoff.SetTime(ulid.Timestamp(now.Add(-AuditRetention))); err != nil {
 		return err
 	}
 	_, err = l.db.Exec(ctx, "DELETE FROM acts WHERE id < $1", cutoff.String())

@@ -44,10 +44,10 @@ func (f *NumberForms) KnownForm(ctx context.Context, number string) (string, err
 
 // PutForm stores the form under which WhatsApp knows a number, and deletes expired ones.
 func (f *NumberForms) PutForm(ctx context.Context, number, known string) error {
-	now := time.Now()
-	if _, err := f.guard.ExecChecked(ctx, putFormSQL, f.formKey(number), known, database.Micros(now)); err != nil {
+	if _, err := f.guard.ExecChecked(ctx, putFormSQL, f.formKey(number), known, database.Micros(time.Now())); err != nil {
 		return err
 	}
-	_, err := f.guard.DB.Exec(ctx, "DELETE FROM number_forms WHERE checked_at < $1", database.Micros(now.Add(-FormTTL)))
+	_, err := f.guard.DB.Exec(ctx, `DELETE FROM number_forms
+		WHERE checked_at < (extract(epoch FROM clock_timestamp()) * 1000000)::bigint - $1::bigint`, FormTTL.Microseconds())
 	return f.guard.Fail(ctx, err)
 }

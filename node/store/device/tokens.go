@@ -119,6 +119,14 @@ func (s *tokenStore) DeleteExpiredPrivacyTokens(ctx context.Context, cutoff time
 	if !s.due(&s.pruneAt) {
 		return 0, s.guard.Check()
 	}
+
+	// whatsmeow derives cutoff from this node's clock, which may be ahead.
+	now, err := fence.Read(ctx, s.guard, s.guard.DB.Now)
+	if err != nil {
+		return 0, err
+	}
+	cutoff = cutoff.Add(-max(time.Since(now), 0).Truncate(time.Minute))
+
 	defer s.byUser.Clear()
 	return s.guard.ExecChecked(ctx, prunePrivacyTokensSQL, s.inner.JID, cutoff.Unix())
 }

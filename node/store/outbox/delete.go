@@ -18,9 +18,14 @@ var EraseStatements = []string{
 
 // Prune deletes up to limit items that were finished more than age ago, and returns their number.
 func (s *Store) Prune(ctx context.Context, age time.Duration, limit int) (int64, error) {
+	now, err := s.db.Now(ctx)
+	if err != nil {
+		return 0, err
+	}
+
 	n, err := s.pruned.Delete(ctx, s.db, `DELETE FROM outbox_items WHERE (cliente, id) IN (SELECT cliente, id FROM outbox_items
 		WHERE finished_at > 0 AND finished_at >= (SELECT $3::bigint) AND finished_at < (SELECT $1::bigint) AND report_at = 0
-		ORDER BY finished_at LIMIT (SELECT $2::bigint)) RETURNING finished_at`, database.Micros(time.Now().Add(-age)), limit)
+		ORDER BY finished_at LIMIT (SELECT $2::bigint)) RETURNING finished_at`, database.Micros(now.Add(-age)), limit)
 	return n, s.db.WrapError(err)
 }
 

@@ -186,7 +186,12 @@ type Unpaired struct {
 
 // NeverPaired returns up to limit accounts with IDs above after, in order, that are older than age and were never paired.
 func (e *Eraser) NeverPaired(ctx context.Context, age time.Duration, after ownership.Cliente, limit int) ([]Unpaired, error) {
-	rows, err := e.db.Query(ctx, neverPairedSQL, int64(after), database.Micros(time.Now().Add(-age)), limit)
+	now, err := e.db.Now(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	rows, err := e.db.Query(ctx, neverPairedSQL, int64(after), database.Micros(now.Add(-age)), limit)
 	scan := dbutil.ConvertRowFn[Unpaired](func(row dbutil.Scannable) (u Unpaired, err error) {
 		return u, row.Scan(&u.Cliente, &u.Token.Generation, &u.Token.Revision)
 	})

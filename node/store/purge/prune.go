@@ -12,7 +12,8 @@ import (
 	"session-manager/node/store/schema"
 )
 
-// These deletions don't check the fence: they depend on age alone, not on who owns the account.
+// These deletions don't check the fence: they depend on age alone, not on who owns the account. They measure it by the database's clock,
+// so that a node whose clock is ahead deletes nothing early.
 
 var (
 	//go:embed statements/erase_dead_letters.sql
@@ -59,14 +60,24 @@ func (p *Pruner) PruneTable(ctx context.Context, name string, age time.Duration,
 		return 0, fmt.Errorf("the table %s declares no expiry column", name)
 	}
 
-	n, err := database.RowsAffected(p.db.Exec(ctx, table.PruneSQL(), database.Micros(time.Now().Add(-age)), limit))
+	now, err := p.db.Now(ctx)
+	if err != nil {
+		return 0, err
+	}
+
+	n, err := database.RowsAffected(p.db.Exec(ctx, table.PruneSQL(), database.Micros(now.Add(-age)), limit))
 	return n, p.db.WrapError(err)
 }
 
 // ExpireWaits ends at most limit waits for a person whose chats have expired, and returns how many. They must be older than age, unless
 // that is 0, or than the retention of their account's plan. Their rows then expire like those of any bot pause.
 func (p *Pruner) ExpireWaits(ctx context.Context, age time.Duration, limit int) (int64, error) {
-	n, err := database.RowsAffected(p.db.Exec(ctx, expireWaitsSQL, age.Microseconds(), limit, database.Micros(time.Now())))
+	now, err := p.db.Now(ctx)
+	if err != nil {
+		return 0, err
+	}
+
+	n, err := database.RowsAffected(p.db.Exec(ctx, expireWaitsSQL, age.Microseconds(), limit, database.Micros(now)))
 	return n, p.db.WrapError(err)
 }
 
@@ -105,8 +116,13 @@ func (p *Pruner) PruneHeartbeats(ctx context.Context, age time.Duration) (int64,
 
 // PruneDeadLetters deletes at most limit dead letters: those older than age, if that is set, and those of deleted webhooks.
 func (p *Pruner) PruneDeadLetters(ctx context.Context, age time.Duration, limit int) (n int64, err error) {
+	now, err := p.db.Now(ctx)
+	if err != nil {
+		return 0, err
+	}
+
 	if age != 0 {
-		n, err = database.RowsAffected(p.db.Exec(ctx, pruneDeadLettersSQL, time.Now().Add(-age).UnixNano(), limit))
+		n, err = database.RowsAffected(p.db.Exec(ctx, pruneDeadLettersSQL, now.Add(-age).UnixNano(), limit))
 	}
 	if err == nil {
 		var more int64

@@ -73,15 +73,20 @@ func (p *Pruner) Sweep(ctx context.Context, pos *Sweep, limit int) (result Sweep
 // startSweep cleans the small tables and lists the devices. Their order is random, so that passes that are cut short by restarts
 // still reach every device.
 func (p *Pruner) startSweep(ctx context.Context, pos *Sweep) error {
+	now, err := p.db.Now(ctx)
+	if err != nil {
+		return err
+	}
+
 	// A probe is only written, never read. Its row stays if the process dies before deleting it.
 	if _, err := p.db.Exec(ctx, "DELETE FROM probes"); err != nil {
 		return err
 	}
-	cutoff := database.Micros(time.Now().Add(-ExpiredKeyRetention))
+	cutoff := database.Micros(now.Add(-ExpiredKeyRetention))
 	if _, err := p.db.Exec(ctx, "DELETE FROM api_keys WHERE expires_at > 0 AND expires_at < $1", cutoff); err != nil {
 		return err
 	}
-	if _, err := p.db.Exec(ctx, "DELETE FROM link_tokens WHERE expires_at < $1", database.Micros(time.Now())); err != nil {
+	if _, err := p.db.Exec(ctx, "DELETE FROM link_tokens WHERE expires_at < $1", database.Micros(now)); err != nil {
 		return err
 	}
 	rows, err := p.db.Query(ctx, "SELECT jid FROM whatsmeow_device")

@@ -3,7 +3,6 @@ package purge
 import (
 	"context"
 	"slices"
-	"time"
 
 	"go.mau.fi/util/dbutil"
 
@@ -30,7 +29,12 @@ func (p *Pruner) sweepHashes(ctx context.Context, pos *Sweep, limit int) error {
 		return err
 	}
 
-	cutoff := time.Now().Add(-device.BufferTTL).UnixMilli()
+	now, err := p.db.Now(ctx)
+	if err != nil {
+		return err
+	}
+
+	cutoff := now.Add(-device.BufferTTL).UnixMilli()
 	if len(times) > 0 && slices.Min(times) < cutoff {
 		if _, err := p.db.Exec(ctx, pruneHashesSQL, pos.devices[0], after, last, cutoff); err != nil {
 			return err

@@ -205,7 +205,7 @@ var exemptWrites = map[string]int{
 	"admin.Plans.ChangePlan":          2,
 	"admin.Plans.lock":                1,
 	"admin.WebVersions.PutWebVersion": 1,
-	"purge.Pruner.PutRetention":       1,
+	"purge.Pruner.ReplaceRetention":   1,
 	"eventlog.Store.DeleteUpload":     1,
 	"links.Store.CountPairingCode":    1,
 	"links.Store.Put":                 2,

@@ -41,7 +41,7 @@ func (b *backend) Stores() router.Stores {
 		Links: a.store.Links, Revocations: a.store.Keys, BotPauses: a.store.BotPauses, People: a.store.Eraser,
 		Outbox: a.store.Outbox, OptOuts: a.store.OptOuts, Addresses: a.store.Contacts, Batches: a.batches,
 		Erasures: erasures{a.store.Eraser, a.webhooks.Registry, a.search, a.store.Counters}, Search: a.search,
-		Archive: a.store.Events, Retention: a.eventsRetention, Plans: a.store.Plans,
+		Archive: a.store.Events, Retention: a.retentionPolicy.Events(), Plans: a.store.Plans,
 		Overviews: a, Chatwoot: chatwoot.Stores{Bridge: a.bridge, Records: a.store.Bridges, Webhooks: a.webhooks.Registry},
 		Traffic: a.store.Traffic,
 	}
@@ -65,7 +65,8 @@ func (b *backend) Sessions() api.Sessions {
 }
 
 func (a *app) accounts() accountLister {
-	return accountLister{a.store, a.usage, a.view, a.keeper.Token, errors.Is(a.reason.Get(), ownership.ErrOldStore), a.eventsRetention}
+	storeIsOld := errors.Is(a.reason.Get(), ownership.ErrOldStore)
+	return accountLister{a.store, a.usage, a.view, a.keeper.Token, storeIsOld, a.retentionPolicy.Events()}
 }
 
 // List returns up to limit accounts that match want, in ascending order, and the cursor of the next page or 0.

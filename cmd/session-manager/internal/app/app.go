@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"sync"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -18,6 +17,7 @@ import (
 	"session-manager/node/cluster/liveness"
 	"session-manager/node/cluster/placement"
 	"session-manager/node/cluster/reconcile"
+	"session-manager/node/cluster/retention"
 	"session-manager/node/cluster/takeover"
 	"session-manager/node/events"
 	"session-manager/node/events/search"
@@ -95,7 +95,7 @@ type app struct {
 	lostItemKeys   liveness.Reason // see watchLostKeys
 	lostBridgeKeys liveness.Reason
 
-	eventsRetention time.Duration // 0 means forever
+	retentionPolicy *retention.Policy
 
 	stopFollowing func() // ends followEncryption; set together with store
 
@@ -136,6 +136,7 @@ func (a *app) startLoops() {
 	ctx, a.cancelLoops = context.WithCancel(a.rootCtx)
 	for _, loop := range []func(context.Context){
 		a.placement.Run, a.keeper.Run, a.leaser.Run, a.reconciler.Run, a.rebalancer.Run, a.retention.Run,
+		a.followRetention, a.monitorClock,
 		a.detector.Run, a.health.Run, a.handleReloads, a.dispatcher.Run, a.outbox.Run, a.offline.Run, a.monitorWhatsApp,
 		newExpectedCounter(a.registry, a.store.Accounts.CountExpected).Run, a.watchLostKeys, a.store.Traffic.Run,
 		a.store.Eraser.Run, a.store.Index.Run, a.search.Run, a.watchErasures, a.keepNodeRecord, a.redundancy.Run, a.storeMetrics.Run,

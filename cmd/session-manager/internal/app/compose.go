@@ -112,6 +112,7 @@ func (a *app) buildOwnership(public, peerAddress string) {
 		Record: etcd.Member{
 			Name: o.Name, Incarnation: a.process.Incarnation, Address: peerAddress, Gossip: a.gossip.Addr(), Public: public, Wire: peer.Wire,
 			PeerTLS: o.PeerTLSStep, Version: migrations.Version, Release: o.Version, KeepsRollback: o.KeepRollback, PID: o.publishedPID(),
+			Flags: o.policyFlags(),
 		},
 		PeerCAs: o.peerCAs,
 		Bind:    a.binding.Bind, WasMine: a.data.WasMine, Members: a.view.Members, Exit: func() { o.Exit(ExitStuck) },
@@ -152,7 +153,7 @@ func (a *app) buildPlacement() {
 		Keeper: a.keeper, Leaser: a.leaser, Placement: a.placement, Records: a.view, Log: o.Log, Metrics: moves,
 	}
 	a.retention = &reconcile.Retention{
-		Node: o.Name, Keep: o.Retention, Events: a.eventsRetention, Suspended: a.identity.isSuspended,
+		Node: o.Name, Periods: a.retentionPolicy.Refresh, Suspended: a.identity.isSuspended,
 		Keeper: a.keeper, Placement: a.placement, Store: retentionStore{a.store.Pruner, a.store.Eraser, a.store.Outbox},
 		Log: o.Log, Metrics: moves,
 		Owned: func(c ownership.Cliente) bool { _, ok := a.view.Owner(c); return ok },

@@ -34,7 +34,7 @@ func (b *backend) Events() router.Events {
 }
 
 func (a *app) eventSource() eventSource {
-	return eventSource{a.store.Events, a.store.Contacts, a.store.Index, a.store.DB, &a.feeds, a.eventsRetention}
+	return eventSource{a.store.Events, a.store.Contacts, a.store.Index, a.store.DB, &a.feeds, a.retentionPolicy.Events()}
 }
 
 // Feed returns the feed of an account that this node owns.

@@ -52,6 +52,7 @@ func (a *app) findings() []findingInfo {
 	}
 
 	add(a.opts.Name, a.leaser.Verdict().Findings)
+	add(a.opts.Name, a.retentionFindings())
 	members := a.leaser.Members()
 	for _, m := range members {
 		if m.Name != a.opts.Name {

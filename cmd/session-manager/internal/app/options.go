@@ -109,7 +109,7 @@ type Options struct {
 	Retention time.Duration
 	// AccountStorage limits the bytes that one account stores in the database. 0 means unlimited.
 	AccountStorage int64
-	// EventsRetention is how long events are kept, delivered or not. 0 means forever. If it is nil, see chooseRetention.
+	// EventsRetention is how long events are kept, delivered or not. 0 means forever. If it is nil, see package retention.
 	EventsRetention *time.Duration
 	Webhooks        Webhooks
 	Version         string // program version
