@@ -26,6 +26,7 @@
 //   - takeover detects that a peer has exited, and makes a new owner wait until the former one can't be running.
 //   - placement finds an account's owner for the router, or the node that should try to become it.
 //   - reconcile runs the background loops: start accounts without an owner, rebalance, and delete old data.
+//   - retention decides how long data is kept while the nodes' flags differ.
 //   - activity lists the recent joins, losses and drains for operators, and times failovers.
 //
 // Data flows in a loop:

@@ -18,7 +18,7 @@ import (
 func TestOldStoreIsReported(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		s := l.Own(t, 5)
-		a := &app{keeper: l.Keeper, leaser: l.Leaser, health: &health{}, reason: l.Reason, view: &etcd.View{}}
+		a := &app{keeper: l.Keeper, leaser: l.Leaser, health: &storeHealth{}, reason: l.Reason, view: &etcd.View{}}
 		b := &backend{reason: l.Reason}
 		b.app.Store(a)
 		entry := &account.Record{Cliente: 5, Phone: "+5491100000001", Desired: account.Running}

@@ -52,7 +52,7 @@ func (a *app) refreshRetention(ctx context.Context) error {
 func (a *app) retentionFindings() (findings []etcd.Finding) {
 	for _, n := range a.retentionPolicy.Notices() {
 		findings = append(findings, etcd.Finding{
-			Check: string(health.Flags), Effect: string(health.Notice), Since: n.Since.Unix(), Message: n.Message,
+			Check: "retention", Effect: string(health.Notice), Since: n.Since.Unix(), Message: n.Message,
 		})
 	}
 	return findings

@@ -112,6 +112,7 @@ export default {
   "{node} has a broken connection with other nodes": "{node} tiene problemas de conexión con otros nodos",
   "{node} has a different time than the database": "{node} tiene una hora distinta a la de la base de datos",
   "{node} has crashed repeatedly": "{node} se cayó varias veces",
+  "A shorter retention isn't in force yet": "Una retención más corta aún no está en vigor",
   "{node} has different flags than other nodes": "{node} tiene opciones distintas a las de otros nodos",
   "{node} has just joined, has lost its lease repeatedly, or doesn't match the cluster. If this lasts, read its log.":
     "{node} acaba de unirse, perdió su concesión varias veces o no coincide con el clúster. Si esto persiste, lee su registro.",

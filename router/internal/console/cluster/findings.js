@@ -14,6 +14,7 @@ export function titleOf({check, node}) {
     case "files": return t("{node} has no space for more files", {node});
     case "clock": return t("{node} has a different time than the database", {node});
     case "flags": return t("{node} has different flags than other nodes", {node});
+    case "retention": return t("A shorter retention isn't in force yet");
     default: return t("{node} fails the health check “{check}”", {node, check});
   }
 }

@@ -57,7 +57,7 @@ function Health({status: {cluster, missing, missingError}, isStale}) {
     ${!isStale && !missingError && !problems.length && html`<${Notice} tone="good" title=${t("The cluster is healthy.")}>
       ${t("Nodes: {nodes}. Running accounts: {accounts}.", {nodes: cluster.nodes.length, accounts})}
     <//>`}
-    ${notices.map(f => html`<${Notice} key=${titleOf(f)} title=${titleOf(f)}><${Causes} causes=${[f.message]} /><//>`)}
+    ${notices.map(f => html`<${Notice} key=${f.node + f.message} title=${titleOf(f)}><${Causes} causes=${[f.message]} /><//>`)}
     ${!isStale && cluster.redundancy && html`<${Redundancy} report=${cluster.redundancy} />`}
     ${!isStale && cluster.backup && html`<${Backup} backup=${cluster.backup} />`}
   </div>`;
