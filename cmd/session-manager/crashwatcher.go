@@ -21,3 +21,18 @@ func (c *crashWatcherCmd) Run(s streams) error {
 	}
 	return nil
 }
+
+// watchChild runs the node as a child, quarantines the account that crashed it, if any, and returns the node's exit code.
+func watchChild(program string, s streams) int {
+	ignoreSIGPIPE()
+	code, config, err := crash.RunChild(program)
+	if err != nil {
+		return reportExit(s, err)
+	}
+
+	log := (&serveCmd{LogFormat: config.LogFormat}).logger(s.err)
+	if err := crash.HandleExit(config, app.OpenQuarantineStore, log); err != nil {
+		log.Error("handling the crash report failed", "err", err)
+	}
+	return code
+}

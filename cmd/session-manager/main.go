@@ -15,6 +15,7 @@ import (
 	"io"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/alecthomas/kong"
@@ -28,6 +29,13 @@ import (
 var version = "dev"
 
 func main() {
+	// This comes before parsing, because --config may name a pipe, which only one process can read.
+	if slices.Contains(os.Args[1:], "serve") && crash.EndsContainer() {
+		if self, err := os.Executable(); err == nil { // otherwise crashes are not reported
+			os.Exit(watchChild(self, streams{os.Stdout, os.Stderr}))
+		}
+	}
+
 	enableTracebackLabels()
 	os.Exit(run(os.Args[1:], os.Stdout, os.Stderr))
 }

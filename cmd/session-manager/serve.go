@@ -149,6 +149,7 @@ func (c *serveCmd) Run(ctx context.Context, s streams, unknown unknownVariables)
 	}
 	if self, err := os.Executable(); err == nil { // otherwise crashes are not reported
 		o.CrashWatcher = []string{self, "judge", "--log-format", c.LogFormat}
+		o.LogFormat = c.LogFormat
 	}
 	return run(ctx, o)
 }

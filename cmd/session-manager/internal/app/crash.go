@@ -33,12 +33,15 @@ func (o Options) startCrashWatcher(ctx context.Context, wg *sync.WaitGroup, p ow
 	if o.CrashWatcher == nil {
 		return
 	}
-	c := crash.WatcherConfig{Report: report, Process: p, Store: o.Store, StorePasswordFile: o.StorePasswordFile}
+	c := crash.WatcherConfig{Report: report, Process: p, Store: o.Store, StorePasswordFile: o.StorePasswordFile, LogFormat: o.LogFormat}
 	wg.Go(func() { crash.Watch(ctx, o.CrashWatcher, c, o.Log) })
 }
 
 // OpenQuarantineStore connects the crash watcher to the store that c names.
 func OpenQuarantineStore(c crash.WatcherConfig) (crash.QuarantineStore, error) {
+	// Under the crashed process's name, a slow write would delay the takeover, which waits until that process has no connection.
+	c.Process.Incarnation = "watcher-" + c.Process.Incarnation
+
 	s, err := admin.OpenQuarantineStore(database.Config{URL: c.Store, PasswordFile: c.StorePasswordFile, Process: c.Process})
 	if err != nil {
 		return nil, err

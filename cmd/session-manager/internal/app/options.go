@@ -117,6 +117,8 @@ type Options struct {
 	// takes over its accounts (see package crash). If it is nil, crashes are not reported. Set it only in a process
 	// that runs a single node.
 	CrashWatcher []string
+	// LogFormat is the format of the crash watcher's log: text or json.
+	LogFormat string
 
 	// StartupTimeout is how long startup retries a temporary error, such as a port in use. It defaults to one minute.
 	StartupTimeout time.Duration

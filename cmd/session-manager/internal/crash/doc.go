@@ -9,9 +9,9 @@
 // The dying process writes its report to a file in the data directory (see [SetOutput]). The report has two readers:
 //
 //   - The watcher is a small child process that waits on a pipe for the node to exit (see [Watch]). It quarantines the
-//     account right away, before the next owner logs in.
-//   - The restarted node reads it too (see [HandleReports]), because the watcher may have died with its parent. That is
-//     certain if the node is PID 1 of a container, so no watcher is started there.
+//     account right away, before the next owner logs in. A container's main process takes its children with it, so there
+//     the roles are swapped: that process is the watcher, and runs the node as its child (see [RunChild]).
+//   - The restarted node reads it (see [HandleReports]), because the watcher may have died too.
 //
 // The store records an incident under the ID of the crashed process, so it counts once even if both report it.
 package crash

@@ -23,6 +23,7 @@ type WatcherConfig struct {
 	Store   string            `json:"store"`
 	// StorePasswordFile is the file with the store's password, if Store doesn't contain it.
 	StorePasswordFile string `json:"store_password_file,omitempty"`
+	LogFormat         string `json:"log_format,omitempty"` // for a parent, which doesn't parse the flags
 }
 
 const (
@@ -36,12 +37,15 @@ const (
 )
 
 // Watch keeps a watcher process running until ctx is done. The watcher runs command, receives c on standard input, and
-// detects this process's exit by EOF. Watch does nothing in PID 1 of a container: the kernel kills all other processes
-// along with it, so only the next start can handle the report.
+// detects this process's exit by EOF. In a child of [RunChild], Watch only sends c to the parent.
 func Watch(ctx context.Context, command []string, c WatcherConfig, log *slog.Logger) {
-	if os.Getpid() == 1 {
+	if parentPipe != nil {
+		if err := json.NewEncoder(parentPipe).Encode(c); err != nil {
+			log.Warn("configuring the crash watcher failed", "err", err)
+		}
 		return
 	}
+
 	for ctx.Err() == nil {
 		err := superviseWatcher(ctx, command, c)
 		if ctx.Err() != nil {
@@ -117,8 +121,13 @@ func RunWatcher(in io.Reader, open func(WatcherConfig) (QuarantineStore, error),
 	}
 	debug.FreeOSMemory() // stay small while waiting
 	_, _ = io.Copy(io.Discard, in)
-	// The parent is gone, so nothing else would end a watcher that blocks on standard error.
-	defer time.AfterFunc(storeTimeout+exitTimeout, func() { os.Exit(1) }).Stop()
+	return HandleExit(c, open, log)
+}
+
+// HandleExit handles the report, if any, of a node that has exited. It retries while the store is unavailable, for up to 30 seconds.
+func HandleExit(c WatcherConfig, open func(WatcherConfig) (QuarantineStore, error), log *slog.Logger) error {
+	// The node is gone, so nothing else would end a watcher that blocks on standard error. Go exits with the same code after a crash.
+	defer time.AfterFunc(storeTimeout+exitTimeout, func() { os.Exit(2) }).Stop()
 	ctx, cancel := context.WithTimeout(context.Background(), storeTimeout)
 	defer cancel()
 	if report, _, err := readReport(c.Report); err != nil || report == "" {
