@@ -1,8 +1,9 @@
 // Package memory tells a node how many more accounts fit into its memory, so that the survivors of a failure don't die of the accounts
 // that they take over.
 //
-// Only memory that can't be freed counts, so neither the page cache nor Go's garbage does. For example, a container has 512 MB, of which the
-// node uses 300 MB. A quarter of that, 75 MB, is headroom for garbage and requests, which leaves 137 MB to spare.
+// Only memory that can't be freed counts, so neither the page cache nor Go's garbage does. For example, a container has 512 MB. The
+// node's data uses 300 MB, and its code and crash watcher 44 MB. A quarter of the data, 75 MB, is headroom for garbage and requests, which
+// leaves 93 MB to spare.
 package memory
 
 import "math"
@@ -12,6 +13,11 @@ const (
 	minHeadroom = 64 << 20
 	// startReserve is set aside for each starting account. It is the size of an account with thousands of contacts.
 	startReserve = 2 << 20
+	// codeSize is the part of the program's file that a busy node keeps using. The kernel reports it as page cache, but a node that has to
+	// read it from disk again and again stalls, and loses its lease.
+	codeSize = 32 << 20
+	// watcherSize is the memory of the crash watcher in a container.
+	watcherSize = 12 << 20
 
 	// An account's measured size is kept within these bounds, because with few accounts it is mostly noise.
 	minAccountSize = 150 << 10
@@ -35,6 +41,9 @@ func (b Budget) spare() int64 {
 	}
 	return b.Limit - b.Used - b.headroom()
 }
+
+// goLimit returns how much memory Go may hold, including garbage. A tenth is left for the kernel's buffers.
+func (b Budget) goLimit() int64 { return max((b.Limit-codeSize-watcherSize)/10*9, b.Limit/2) }
 
 // IsShort reports whether there is no room for another account. A node that was short needs some margin, so that it doesn't flap.
 func (b Budget) IsShort(wasShort bool) bool {

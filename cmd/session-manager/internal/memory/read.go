@@ -15,18 +15,24 @@ import (
 // Read returns the tightest limit at which the kernel would kill this process, and the limit of GOMEMLIMIT. Only Linux reports the first.
 func Read() (hard, soft Budget) {
 	own, garbage := readRuntime()
-	for _, b := range systemBudgets(os.DirFS("/")) {
-		b.Own = own
-		b.Used -= garbage
-		if b.spare() < hard.spare() {
-			hard = b
-		}
-	}
+	hard = tightest(systemBudgets(os.DirFS("/")), own, garbage)
 
 	if limit := debug.SetMemoryLimit(-1); os.Getenv("GOMEMLIMIT") != "" && limit < math.MaxInt64 {
 		soft = Budget{Source: "GOMEMLIMIT", Limit: limit, Used: own, Own: own}
 	}
 	return hard, soft
+}
+
+// tightest corrects the kernel's figures for this process's code and garbage, and returns the budget with the least to spare.
+func tightest(budgets []Budget, own, garbage int64) (least Budget) {
+	for _, b := range budgets {
+		b.Own = own
+		b.Used += codeSize - garbage
+		if b.spare() < least.spare() {
+			least = b
+		}
+	}
+	return least
 }
 
 // LimitGarbage makes Go collect its garbage before the kernel would kill the process for it, unless GOMEMLIMIT is set.
@@ -36,7 +42,7 @@ func LimitGarbage() {
 	}
 
 	for _, b := range systemBudgets(os.DirFS("/")) {
-		debug.SetMemoryLimit(min(debug.SetMemoryLimit(-1), b.Limit/10*9)) // the rest is for code and the kernel's buffers
+		debug.SetMemoryLimit(min(debug.SetMemoryLimit(-1), b.goLimit()))
 	}
 }
 

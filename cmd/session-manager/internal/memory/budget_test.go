@@ -1,0 +1,68 @@
+package memory
+
+import "testing"
+
+const mb = 1 << 20
+
+func TestRoomForAccounts(t *testing.T) {
+	for name, c := range map[string]struct {
+		limit, used, own         int64
+		becomesShort, staysShort bool
+		starts                   int
+	}{
+		"the package's example":                 {512, 344, 300, false, false, 65},
+		"just enough, but no margin to recover": {512, 440, 200, false, true, 20},
+		"within the headroom":                   {512, 450, 200, true, true, 15},
+		"over the limit":                        {512, 600, 200, true, true, 0},
+		"a small limit has less headroom":       {128, 80, 36, false, false, 16},
+		"a large node needs more headroom":      {4096, 3400, 3200, true, true, 148},
+		"a machine full of other programs":      {65536, 65000, 100, false, false, 252},
+	} {
+		b := Budget{Limit: c.limit * mb, Used: c.used * mb, Own: c.own * mb}
+		if b.IsShort(false) != c.becomesShort || b.IsShort(true) != c.staysShort || b.Starts() != c.starts {
+			t.Errorf("%s: becomes short: %v, stays short: %v, %d starts; want %+v", name, b.IsShort(false), b.IsShort(true), b.Starts(), c)
+		}
+	}
+}
+
+func TestZeroBudgetHasNoLimit(t *testing.T) {
+	var b Budget
+	if b.IsShort(true) || b.Starts() < 1e6 || b.Capacity(10, 0) < 1e6 {
+		t.Errorf("short: %v, %d starts, capacity %d", b.IsShort(true), b.Starts(), b.Capacity(10, 0))
+	}
+}
+
+func TestCapacityFollowsTheSizeOfAccounts(t *testing.T) {
+	const idle = 20 * mb
+
+	for name, c := range map[string]struct {
+		accounts  int
+		used, own int64
+		want      int
+	}{
+		"accounts of 1 MB":          {100, 148, 120, 400},
+		"no accounts":               {0, 148, 20, 2048},
+		"one account and much else": {1, 148, 120, 101},
+		"nothing to spare":          {100, 500, 120, 100},
+	} {
+		b := Budget{Limit: 512 * mb, Used: c.used * mb, Own: c.own * mb}
+		if got := b.Capacity(c.accounts, idle); got != c.want {
+			t.Errorf("%s: got %d, want %d", name, got, c.want)
+		}
+	}
+}
+
+// With a higher limit for Go, garbage would kill a full node. With a lower one, the node would collect all the time.
+func TestFullNodeHasRoomForGarbage(t *testing.T) {
+	for limit := int64(128 * mb); limit <= 16384*mb; limit *= 2 {
+		b := Budget{Limit: limit, Used: codeSize + watcherSize}
+		for !b.IsShort(false) {
+			b.Own += mb
+			b.Used += mb
+		}
+
+		if garbage := b.goLimit() - b.Own; garbage < b.Own/10 || b.Used+garbage >= limit {
+			t.Errorf("a full node uses %d of %d MB, and may add %d MB of garbage", b.Used/mb, limit/mb, garbage/mb)
+		}
+	}
+}
