@@ -18,4 +18,6 @@ var Scenarios = map[string]harness.Scenario{
 
 	"crash-loop": {About: "a node crashes whenever it has accounts; it must take none after the third crash",
 		Defaults: small, Run: crashLoop},
+	"short-of-memory": {About: "two nodes die, and the third lacks the memory for all accounts; the rest must wait until the nodes return",
+		Defaults: harness.Options{Clientes: 240}, NeedsNetwork: true, Run: shortOfMemory},
 }
