@@ -20,9 +20,9 @@ type memoryMonitor struct {
 	leaser     *liveness.Leaser
 	isEnforced bool // otherwise it only reports
 
-	idle     int64 // the process's memory before it had accounts
-	isShort  map[health.Check]bool
-	accounts int // the most accounts since the last forced collection
+	idle     int64                      // the process's memory before it had accounts
+	shortAt  map[health.Check]time.Time // when each limit last left no room
+	accounts int                        // the most accounts since the last forced collection
 }
 
 // enforcesMemory reports whether a lack of memory limits the node's accounts. A single node has nowhere else to put them, and with
@@ -33,7 +33,7 @@ func (o Options) enforcesMemory() bool { return len(o.Etcd.Endpoints) > 0 && o.M
 func (a *app) newMemoryMonitor() *memoryMonitor {
 	hard, _ := memory.Read()
 	m := &memoryMonitor{
-		keeper: a.keeper, leaser: a.leaser, isEnforced: a.opts.enforcesMemory(), idle: hard.Own, isShort: make(map[health.Check]bool),
+		keeper: a.keeper, leaser: a.leaser, isEnforced: a.opts.enforcesMemory(), idle: hard.Own, shortAt: make(map[health.Check]time.Time),
 	}
 
 	m.measure()
@@ -65,18 +65,25 @@ func (m *memoryMonitor) measure() {
 // memory would otherwise count as used for up to two minutes.
 func (m *memoryMonitor) collectAfterRelease(accounts int) {
 	m.accounts = max(m.accounts, accounts)
-	if m.isShort[health.Memory] && accounts < m.accounts-m.accounts/16 {
+	if m.wasShort(health.Memory) && accounts < m.accounts-m.accounts/16 {
 		runtime.GC()
 		m.accounts = accounts
 	}
 }
 
 func (m *memoryMonitor) record(check health.Check, b memory.Budget) {
-	m.isShort[check] = b.IsShort(m.isShort[check])
+	if b.IsShort(false) {
+		m.shortAt[check] = time.Now()
+	}
 
 	var err error
-	if m.isShort[check] {
+	if b.IsShort(m.wasShort(check)) {
 		err = fmt.Errorf("the limit of %s is %s", b.Source, humanize.IBytes(uint64(b.Limit)))
 	}
 	m.leaser.RecordCheck(check, time.Now(), err)
+}
+
+// wasShort reports whether a limit has left no room within the last minute. After that, any room ends the shortage.
+func (m *memoryMonitor) wasShort(check health.Check) bool {
+	return time.Since(m.shortAt[check]) < time.Minute
 }
