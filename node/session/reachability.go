@@ -2,29 +2,27 @@ package session
 
 import (
 	"context"
-	"net/http"
 	"time"
+
+	"go.mau.fi/whatsmeow/socket"
+	waLog "go.mau.fi/whatsmeow/util/log"
 )
 
-// webPage is the URL of WhatsApp Web. Sessions connect to the same host.
-const webPage = "https://web.whatsapp.com/"
-
-// Probe returns nil if WhatsApp responds to this node with any status. It uses the node's transport, not the accounts'
-// proxies.
+// Probe returns nil if WhatsApp accepts a WebSocket from this node. Any other response is a failure, because an address that WhatsApp
+// has blocked still gets responses. Probe uses the node's transport, not the accounts' proxies, and sends nothing on the socket.
 func (e *Engine) Probe(ctx context.Context, timeout time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodHead, webPage, nil)
-	if err != nil {
-		return err
-	}
-	response, err := e.node.HTTP.Transport.RoundTrip(request) // doesn't follow redirects, because any response is enough
+
+	ws := socket.NewFrameSocket(waLog.Noop, e.node.HTTP)
+	err := ws.Connect(ctx)
+	ws.Close(0)
+
 	e.recordReachability(err)
 	if err != nil {
 		e.node.HTTP.CloseIdleConnections() // the next attempt could otherwise wait on a dead connection
-		return unreachable(err)
 	}
-	return response.Body.Close()
+	return unreachable(err)
 }
 
 // HasOwnProxy reports whether the account reaches WhatsApp through its own proxy.

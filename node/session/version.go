@@ -43,10 +43,10 @@ func (e *Engine) lookUpVersion(ctx context.Context) (webversion.Version, error) 
 	var network *url.Error
 	isUnreachable := errors.As(err, &network)
 	switch {
-	case !isUnreachable: // any response proves that WhatsApp is reachable
-		e.recordReachability(nil)
-	case isFirst:
+	case isFirst && isUnreachable:
 		e.recordReachability(err)
+	case isFirst && e.Reachable() == nil: // the page may load although WhatsApp rejects this node's sockets
+		e.recordReachability(nil)
 	}
 	failedBefore := e.lookupFailed
 	if e.lookupFailed = err != nil; err == nil {

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strconv"
 )
@@ -14,7 +15,8 @@ import (
 const (
 	Drop     = "drop"     // closes the number's sockets, repeatedly if ForMS is set
 	Delay    = "delay"    // delays everything sent to the number by DelayMS
-	Refuse   = "refuse"   // logins get 503; with "*", new connections get HTTP 503
+	Refuse   = "refuse"   // logins get 503; with "*" and no Count, new connections get HTTP 503
+	Forbid   = "forbid"   // new connections from Source get HTTP 403
 	Ban      = "ban"      // closes sockets, and logins get 402, a temporary ban
 	Outdated = "outdated" // clients older than the current version get 405
 	Deaf     = "deaf"     // sockets stay open, but get no responses or deliveries
@@ -61,6 +63,8 @@ type Fault struct {
 	Kind   string `json:"kind"`
 	Number string `json:"number"`           // phone number, or "*" for all
 	ForMS  int64  `json:"for_ms,omitempty"` // duration; 0 means until cleared, or once for drop
+	// Source is the client's IP address for forbid, which needs no Number.
+	Source string `json:"source,omitempty"`
 	// DelayMS is the latency for delay. It defaults to 500.
 	DelayMS int64 `json:"delay_ms,omitempty"`
 	// Code is the error code for fail and nack (400 to 599), stream_error, iq, quota and buttons. For ban, it is either the
@@ -137,16 +141,20 @@ func (f Fault) persistent() bool {
 }
 
 // Replaces reports whether f replaces an earlier fault. It does if both have the same kind and number, and select the
-// same queries or media requests.
+// same queries, media requests or source.
 func (f Fault) Replaces(old Fault) bool {
 	return f.Kind == old.Kind && f.Number == old.Number && f.XMLNS == old.XMLNS && (f.Kind != IQ || f.Tag == old.Tag) &&
-		f.Host == old.Host && f.Method == old.Method
+		f.Host == old.Host && f.Method == old.Method && f.Source == old.Source
 }
 
 // Validate checks the fields that the fault's kind uses. The server checks the number.
 func (f Fault) Validate() error {
 	switch f.Kind {
 	case Drop, Delay, Refuse, Outdated, Deaf, Hold, LoseAck, Away, DupAck, Lookup, Reachout, Swallow, Privacy:
+	case Forbid:
+		if _, err := netip.ParseAddr(f.Source); err != nil || f.Number != Everyone {
+			return errors.New("forbid: want an IP address as source, and no number")
+		}
 	case Ban:
 		if f.Code >= 400 && !slices.Contains(bans, f.Code) {
 			return fmt.Errorf("code %d: want 402, 403 or 406, or a temporary ban's own, such as 101", f.Code)
@@ -185,7 +193,7 @@ func (f Fault) Validate() error {
 			return err
 		}
 	default:
-		return fmt.Errorf("fault kind %q: want drop, delay, refuse, ban, outdated, deaf, hold, lose_ack, away, fail, nack, dup_ack, "+
+		return fmt.Errorf("fault kind %q: want drop, delay, refuse, forbid, ban, outdated, deaf, hold, lose_ack, away, fail, nack, dup_ack, "+
 			"stream_error, lookup, iq, media, reachout, quota, buttons, swallow, privacy or retired", f.Kind)
 	}
 	if f.ForMS < 0 || f.DelayMS < 0 || f.Count < 0 || f.Every < 0 || f.Backoff < 0 {

@@ -39,6 +39,11 @@ func (b *Set) Find(kind, number string) *Active {
 	return b.find(number, func(f *Fault) bool { return f.Kind == kind })
 }
 
+// Forbids reports whether the forbid fault applies to a client's IP address.
+func (b *Set) Forbids(source string) bool {
+	return b.find(Everyone, func(f *Fault) bool { return f.Kind == Forbid && f.Source == source }) != nil
+}
+
 func (b *Set) find(number string, match func(*Fault) bool) *Active {
 	for _, a := range b.active {
 		if match(&a.Fault) && (a.Number == Everyone || a.Number == number) && (a.until.IsZero() || time.Now().Before(a.until)) {

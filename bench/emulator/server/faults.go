@@ -11,7 +11,7 @@ import (
 // SetFault injects a fault. It may replace an earlier one; see fault.Fault.Replaces.
 func (s *Server) SetFault(f fault.Fault) error {
 	f.Number = normalizeNumber(f.Number)
-	if f.Number == "" && (f.Kind == fault.Lookup || f.Kind == fault.Media) {
+	if f.Number == "" && (f.Kind == fault.Lookup || f.Kind == fault.Media || f.Kind == fault.Forbid) {
 		f.Number = fault.Everyone
 	}
 	if err := f.Validate(); err != nil {

@@ -1,6 +1,8 @@
 package server
 
 import (
+	"net"
+	"net/http"
 	"time"
 
 	"session-manager/bench/emulator/fault"
@@ -45,11 +47,19 @@ func (s *Server) delayLocked(number string) time.Time {
 	return time.Time{}
 }
 
-// rejectsAll reports whether the refuse fault applies to all new connections.
-func (s *Server) rejectsAll() bool {
+// upgradeFault returns the HTTP status with which a fault rejects a new connection, or 0. A fault with a count is left for logins, so
+// that a node's probes don't use it up.
+func (s *Server) upgradeFault(r *http.Request) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.useFaultLocked(fault.Refuse, "") != nil
+
+	if source, _, _ := net.SplitHostPort(r.RemoteAddr); s.faults.Forbids(source) {
+		return http.StatusForbidden
+	}
+	if a := s.faults.Find(fault.Refuse, ""); a != nil && a.Count == 0 {
+		return http.StatusServiceUnavailable
+	}
+	return 0
 }
 
 // dropNumberLocked unregisters and then closes all sockets of a number.

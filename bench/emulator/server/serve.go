@@ -26,8 +26,8 @@ func closeTime() time.Time { return time.Now().Add(closeDelay) }
 
 // ServeSocket upgrades the request to a websocket and serves it until it closes.
 func (s *Server) ServeSocket(w http.ResponseWriter, r *http.Request) {
-	if s.rejectsAll() {
-		http.Error(w, "service unavailable (fault)", http.StatusServiceUnavailable)
+	if status := s.upgradeFault(r); status != 0 {
+		http.Error(w, http.StatusText(status)+" (fault)", status)
 		return
 	}
 	// Skip the origin check, because clients send https://web.whatsapp.com for any host. Disable compression, because
