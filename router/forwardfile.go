@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/node/media/spool"
 	"session-manager/router/call"
@@ -43,8 +44,8 @@ func (r *Router) forwardFile(req *call.Request, address string) (result call.Res
 func (r *Router) readForwarded(w http.ResponseWriter, request *http.Request, req *call.Request, attached bool) (done func(),
 	rejected *call.Response) {
 	done = func() {}
-	reject := func(code *codes.Code, why string) (func(), *call.Response) {
-		resp := req.Reject(code)
+	reject := func(code *codes.Code, why string, message ...string) (func(), *call.Response) {
+		resp := req.Reject(code, message...)
 		resp.Owner, resp.NotStarted = r.cfg.Node, why
 		return done, &resp
 	}
@@ -65,7 +66,8 @@ func (r *Router) readForwarded(w http.ResponseWriter, request *http.Request, req
 	}
 	switch {
 	case errors.Is(err, spool.ErrFull):
-		return reject(codes.MediaBusy, "")
+		code, message := codes.Of(account.MediaBusy(err))
+		return reject(code, "", message)
 	case err != nil:
 		return reject(codes.BadRequest, err.Error())
 	}

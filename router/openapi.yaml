@@ -10568,6 +10568,7 @@ components:
         status: {type: [integer, "null"], description: "The endpoint's HTTP status, or `null` if it didn't respond."}
         message: {type: [string, "null"], description: Why the delivery failed.}
         duration_ms: {type: integer}
+        node: {type: string, description: The node that made the request. A node without `--etcd` omits it.}
         response: {type: string, description: "Up to 256 bytes of the endpoint's error response, as one line of plain text."}
         response_hidden: {type: boolean, description: "Replaces `response` if the address was private and the key lacks `operator`."}
     WebhookAttempt:

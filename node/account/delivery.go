@@ -55,6 +55,7 @@ type WebhookAttempt struct {
 	Duration time.Duration // 0 if another node made the call
 	Status   int           // 0 if there was no response
 	Reason   string        // why the call failed; "" after a success
+	Node     string        // the node that made the call; "" if it runs alone or isn't known
 	Response ErrorResponse
 
 	// Retrying is set in the last attempt of an event that will be sent again. NextTry is zero if it isn't known when.

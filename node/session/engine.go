@@ -37,6 +37,7 @@ import (
 
 // Config holds the settings that all sessions of a node share.
 type Config struct {
+	Node             string // the node's name in failures of file transfers; optional
 	PublicURL        string // base URL of the API, for links in events; if empty, links are paths
 	DeviceName       string // shown under "Linked devices" on the phone; defaults to "Session Manager"
 	Endpoint         string // ws://host:port/ws/chat of an emulator; empty for the real WhatsApp
@@ -108,7 +109,7 @@ func NewEngine(cfg Config) (*Engine, error) {
 	}
 	files, err := media.NewShared(node, media.Config{
 		Dir: cfg.Dir, Spool: cfg.Spool, MaxSize: cfg.MaxFileSize, CacheSize: cfg.CacheSize, Guard: cfg.FileGuard, Converters: cfg.Converters,
-		Transcriber: cfg.Transcriber,
+		Transcriber: cfg.Transcriber, Node: cfg.Node, Log: cfg.Log,
 	})
 	if err != nil {
 		return nil, err

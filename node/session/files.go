@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"session-manager/node/account"
+	"session-manager/node/media/cache"
 	"session-manager/node/ownership"
 	"session-manager/node/session/internal/media"
 )
@@ -27,6 +28,9 @@ func (e *Engine) DropFilesOf(accounts []ownership.Cliente) { e.media.DropFilesOf
 
 // HasCachedFiles reports whether any file is cached or being downloaded.
 func (e *Engine) HasCachedFiles() bool { return e.media.HasCachedFiles() }
+
+// FileCache returns the cache of downloaded files.
+func (e *Engine) FileCache() *cache.Cache { return e.media.Cache() }
 
 // Describe returns the metadata of the file in a protobuf-encoded message, or ErrNoFile.
 func Describe(message []byte) (*account.ReceivedFile, error) { return media.Describe(message) }

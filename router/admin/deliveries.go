@@ -40,7 +40,10 @@ func (q *WebhookRequest) Test(ctx context.Context) (resp call.Response, err erro
 	if err != nil {
 		return resp, err
 	}
-	return call.JSON(http.StatusOK, resultOf(attempt, q.HasScope(keys.Operator))), nil
+	return call.JSON(http.StatusOK, struct {
+		resultBody
+		Node string `json:"node,omitempty"`
+	}{resultOf(attempt, q.HasScope(keys.Operator)), attempt.Node}), nil
 }
 
 // Redrive handles POST /webhooks/{id}/redrive.

@@ -3,7 +3,6 @@ package webhook
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -120,5 +119,5 @@ func (s *Service) connect(ctx context.Context, w, old *account.Webhook) error {
 	if err == nil || errors.Is(err, account.ErrStoreUnavailable) {
 		return err
 	}
-	return fmt.Errorf("%w: %s", account.ErrUnverified, result{err: err}.reason())
+	return s.Dispatcher.unverified(result{err: err}.reason())
 }

@@ -73,7 +73,7 @@ func (s *Service) verify(ctx context.Context, w, old *account.Webhook) error {
 	defer release()
 	challenge := strconv.Itoa(minChallenge + rand.IntN(maxChallenge-minChallenge))
 	if reason := s.Dispatcher.challenge(ctx, h, challenge); reason != "" {
-		return fmt.Errorf("%w: %s", account.ErrUnverified, reason)
+		return s.Dispatcher.unverified(reason)
 	}
 	return nil
 }

@@ -26,6 +26,7 @@ type Bridge interface {
 
 // Config holds the dependencies and settings of a Dispatcher.
 type Config struct {
+	Node       string // the node's name in the results of calls; "" if it runs alone
 	Deliveries DeliveryStore
 	BotPauses  BotPauses
 	Messages   Messages
@@ -42,6 +43,7 @@ type Config struct {
 
 // Dispatcher delivers the events of all accounts that this node owns.
 type Dispatcher struct {
+	node       string
 	deliveries DeliveryStore
 	botPauses  BotPauses
 	messages   Messages
@@ -85,7 +87,7 @@ func New(cfg Config) *Dispatcher {
 		maxCalls: max(calls/8, 1), staleCursors: make(chan struct{}, 1), pools: newPools(calls),
 		queues: make(map[*AccountQueue]struct{}), endpoints: make(map[laneKey]*endpoint), failing: make(map[string]failure),
 		urlPools: make(map[urlKey]*urlPool), hooks: newHookIndex(), unsaved: newUnsavedState(), botPauses: cfg.BotPauses,
-		messages: cfg.Messages, held: make(map[string]account.HeldAccounts),
+		node: cfg.Node, messages: cfg.Messages, held: make(map[string]account.HeldAccounts),
 		bridge: cfg.Bridge, files: cfg.Files, suspended: cfg.Suspended, latestHealth: make(map[string]failure),
 	}
 	d.ctx, d.cancel = context.WithCancel(context.Background())

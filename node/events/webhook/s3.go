@@ -96,8 +96,7 @@ func (d *Dispatcher) fileFailure(ctx context.Context, r request, err error) resu
 		res.isFinal = true
 	case errors.Is(err, account.ErrFetchFailed), errors.Is(err, account.ErrPhoneOffline), errors.Is(err, account.ErrNoFile):
 		res.outcome = rejected // the chat's later files then pass this one
-	case errors.Is(err, account.ErrMediaBusy):
-		res.err = account.ErrMediaBusy
+	case errors.Is(err, account.ErrMediaBusy): // its text names the cause
 	default:
 		d.throttle.Log(d.log, slog.LevelWarn, "reading a file for a bucket failed", err, "webhook", r.hook.ID, "cliente", r.cliente)
 		res.err = errUnreadable

@@ -2,7 +2,6 @@ package webhook
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -66,5 +65,5 @@ func (s *Service) verifyBucket(ctx context.Context, w, old *account.Webhook) err
 	if code := errorCodePattern.FindStringSubmatch(res.response.Text); code != nil {
 		reason += " (" + code[1] + ")"
 	}
-	return fmt.Errorf("%w: writing %s to the bucket failed: %s", account.ErrUnverified, testObject, reason)
+	return s.Dispatcher.unverified("writing " + testObject + " to the bucket failed: " + reason)
 }

@@ -185,5 +185,6 @@ func (s *Service) Test(ctx context.Context, c ownership.Cliente, id, phone strin
 
 	e := &account.Event{ID: "evt_" + ulid.Make().String(), Name: "webhook.test", At: time.Now(), Payload: []byte(`{}`)}
 	res := h.target().test(ctx, s.Dispatcher, request{hook: h, cliente: ownership.Cliente(w.Cliente), event: e}, phone)
+	res.node = s.Dispatcher.node
 	return res.describe(e, e.At, 0), nil
 }

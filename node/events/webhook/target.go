@@ -3,6 +3,7 @@ package webhook
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"net/http"
 	"strconv"
@@ -71,6 +72,7 @@ type result struct {
 	onlyThisChat  bool          // the receiver is unavailable to this event's chat, but works for others
 	isFinal       bool          // a retry would fail too
 
+	node    string                  // the node that made the call; optional
 	attempt *account.WebhookAttempt // set by worker.call
 }
 
@@ -83,9 +85,12 @@ func (res result) isGone() bool { return res.err == nil && res.status == http.St
 // isUnsent reports whether the receiver hasn't even seen the event, unlike one that responds with 503.
 func (res result) isUnsent() bool { return res.outcome == unavailable && res.err != nil }
 
-// reason describes the failure, or returns "" after a success. It omits the URL, which may contain a secret, and details meant for
+// reason is like cause, and also names the node.
+func (res result) reason() string { return account.OnNode(res.cause(), res.node) }
+
+// cause describes the failure, or returns "" after a success. It omits the URL, which may contain a secret, and details meant for
 // this node's operator. The text is safe to store in the database, even if the peer sent invalid UTF-8 or NUL.
-func (res result) reason() string {
+func (res result) cause() string {
 	var netErr net.Error
 	switch {
 	case errors.As(res.err, &netErr) && netErr.Timeout():
@@ -104,11 +109,18 @@ func (res result) reason() string {
 func (res result) describe(e *account.Event, start time.Time, tries int) *account.WebhookAttempt {
 	return &account.WebhookAttempt{
 		Event: e.Name, EventID: e.ID, Try: tries + 1, At: start, Duration: time.Since(start), Status: res.status, Reason: res.reason(),
-		Response: res.response,
+		Response: res.response, Node: res.node,
 	}
 }
 
 // post sends an event once. tries is the number of earlier calls.
 func (d *Dispatcher) post(ctx context.Context, h *hook, hold *ownership.Hold, e *account.Event, tries int) result {
-	return h.target().deliver(ctx, d, request{h, hold.Cliente(), hold, e, tries})
+	res := h.target().deliver(ctx, d, request{h, hold.Cliente(), hold, e, tries})
+	res.node = d.node
+	return res
+}
+
+// unverified returns the error for an endpoint that has failed while its webhook was being set up.
+func (d *Dispatcher) unverified(reason string) error {
+	return fmt.Errorf("%w: %s", account.ErrUnverified, account.OnNode(reason, d.node))
 }

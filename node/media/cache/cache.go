@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -53,7 +54,8 @@ type Fetch func(ctx context.Context) (Source, error)
 // recently used ones.
 type Cache struct {
 	dir      string
-	maxBytes int64 // bytes
+	maxBytes int64        // bytes
+	reading  atomic.Int64 // bytes of the open files, which keep their space even if they are dropped
 
 	ctx    context.Context // parent context of all fetches
 	cancel context.CancelFunc
@@ -225,6 +227,25 @@ func (c *Cache) DropAccounts(accounts []int64) {
 	}
 }
 
+// Clear removes all files from the cache.
+func (c *Cache) Clear() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	for _, e := range c.entries {
+		c.dropLocked(e)
+	}
+}
+
+// DiskUsage returns an upper estimate of the bytes that the cache takes on disk.
+func (c *Cache) DiskUsage() int64 {
+	const perFile = 16 << 10 // even a tiny file takes an inode, and ext4 has one for this many bytes
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.used + c.reading.Load() + int64(len(c.entries))*perFile
+}
+
 // IsEmpty reports whether no file is cached or being fetched.
 func (c *Cache) IsEmpty() bool {
 	c.mu.Lock()
@@ -269,13 +290,23 @@ func (c *Cache) openLocked(key Key) Source {
 		return nil
 	}
 	c.lru.MoveToFront(e)
-	return cachedFile{f, e.Value.(*entry).size}
+
+	size := e.Value.(*entry).size
+	c.reading.Add(size)
+	return cachedFile{f, size, sync.OnceFunc(func() { c.reading.Add(-size) })}
 }
 
 // cachedFile is an open file in the cache directory.
 type cachedFile struct {
 	*os.File
-	size int64
+	size    int64
+	release func()
+}
+
+// Close closes the file.
+func (f cachedFile) Close() error {
+	defer f.release()
+	return f.File.Close()
 }
 
 // Size returns the size of the file in bytes.

@@ -264,3 +264,25 @@ func TestFileExpiresAfterItsTTL(t *testing.T) {
 	defer f.Close()
 	testwait.Eventually(t, "an empty cache", c.IsEmpty)
 }
+
+// A slow reader keeps a file on disk after the cache has dropped it.
+func TestDiskUsageIncludesOpenFiles(t *testing.T) {
+	c := open(t, t.TempDir(), 100)
+	read(t, c, "a", 40)
+	waitCached(c)
+	f, err := c.Get(t.Context(), KeyOf(1, []byte("a")), "", time.Hour, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	c.Clear()
+	if got := c.DiskUsage(); got != 40 {
+		t.Errorf("with a reader: got %d bytes, want 40", got)
+	}
+
+	_ = f.Close()
+	_ = f.Close()
+	if got := c.DiskUsage(); got != 0 {
+		t.Errorf("without readers: got %d bytes, want 0", got)
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"session-manager/node/media/confine"
@@ -129,6 +130,8 @@ func (j *job) produce(ctx context.Context, c confine.Command) (*spool.File, erro
 	c.Output = out.Disk()
 	if _, err = run(ctx, c); err == nil {
 		err = out.Refresh()
+	} else if errors.Is(err, spool.ErrFull) {
+		err = j.Spool.DiskFailure(syscall.ENOSPC)
 	}
 	if err != nil {
 		_ = out.Close()

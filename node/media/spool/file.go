@@ -1,7 +1,6 @@
 package spool
 
 import (
-	"fmt"
 	"io"
 	"os"
 	"sync"
@@ -76,18 +75,24 @@ func (f *File) reserveUpTo(end int64) error {
 	return nil
 }
 
-// create creates the file on disk and unlinks it.
-func (f *File) create() error {
-	disk, err := os.CreateTemp(f.spool.dir, "media-*")
+// create creates the file on disk.
+func (f *File) create() (err error) {
+	if f.disk, err = f.spool.createUnlinked(); err != nil {
+		return f.spool.DiskFailure(err)
+	}
+	return nil
+}
+
+func (s *Spool) createUnlinked() (*os.File, error) {
+	disk, err := os.CreateTemp(s.dir, "media-*")
 	if err != nil {
-		return fmt.Errorf("%w: %v", ErrFull, err)
+		return nil, err
 	}
 	if err := os.Remove(disk.Name()); err != nil {
 		_ = disk.Close()
-		return err
+		return nil, err
 	}
-	f.disk = disk
-	return nil
+	return disk, nil
 }
 
 // releaseMemory returns the file's block to the pool.
@@ -125,7 +130,7 @@ func (f *File) WriteAt(b []byte, offset int64) (int, error) {
 	n, err := f.disk.WriteAt(b, offset)
 	f.size = max(f.size, offset+int64(n))
 	if err != nil {
-		err = fmt.Errorf("%w: %v", ErrFull, err)
+		err = f.spool.DiskFailure(err)
 	}
 	return n, err
 }
@@ -135,7 +140,7 @@ func (f *File) moveToDisk() error {
 		return err
 	}
 	if _, err := f.disk.Write(f.memory[:f.size]); err != nil {
-		return fmt.Errorf("%w: %v", ErrFull, err)
+		return f.spool.DiskFailure(err)
 	}
 	f.releaseMemory()
 	return nil

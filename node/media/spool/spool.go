@@ -5,8 +5,10 @@ package spool
 
 import (
 	"errors"
+	"log/slog"
 
 	"session-manager/node/lib/fair"
+	"session-manager/node/lib/lograte"
 )
 
 // ErrFull means that the disk, the spool, or one holder's share of the spool is full. The condition is temporary.
@@ -14,9 +16,14 @@ var ErrFull = errors.New("no space for more files")
 
 // Spool is a directory for temporary files. It is safe for concurrent use.
 type Spool struct {
-	dir    string
-	space  *fair.Pool // bytes
-	blocks *fair.Pool // files that are in memory
+	// Node and Log are optional, and must be set before the first use.
+	Node string       // the node's name in a DiskError
+	Log  *slog.Logger // gets failures of the disk
+
+	throttle lograte.Limiter
+	dir      string
+	space    *fair.Pool // bytes
+	blocks   *fair.Pool // files that are in memory
 }
 
 // New returns a spool that holds up to space bytes in dir, or in the system's temporary directory if dir is "".
@@ -26,3 +33,6 @@ func New(dir string, space int64) *Spool {
 
 // Reserved returns how many bytes are reserved for files.
 func (s *Spool) Reserved() int64 { return s.space.InUse() }
+
+// ReservedOnDisk is like Reserved, without the files that are in memory.
+func (s *Spool) ReservedOnDisk() int64 { return max(s.Reserved()-s.blocks.InUse()*reserveStep, 0) }

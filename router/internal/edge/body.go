@@ -11,6 +11,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/node/lib/fair"
 	"session-manager/node/media/spool"
@@ -169,7 +170,7 @@ func rejectUnread(req *call.Request, err error) call.Response {
 	case errors.Is(err, errFileTooLarge):
 		return req.Reject(codes.MediaTooLarge)
 	case errors.Is(err, spool.ErrFull):
-		return req.Reject(codes.MediaBusy)
+		return req.Reject(codes.Of(account.MediaBusy(err)))
 	case errors.As(err, &invalid):
 		return req.Reject(codes.InvalidRequest, invalid.Error())
 	case errors.Is(err, errBodiesFull):

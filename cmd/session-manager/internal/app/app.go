@@ -136,11 +136,12 @@ func (a *app) startLoops() {
 	ctx, a.cancelLoops = context.WithCancel(a.rootCtx)
 	for _, loop := range []func(context.Context){
 		a.placement.Run, a.keeper.Run, a.leaser.Run, a.reconciler.Run, a.rebalancer.Run, a.retention.Run,
-		a.followRetention, a.monitorClock,
-		a.detector.Run, a.health.Run, a.handleReloads, a.dispatcher.Run, a.outbox.Run, a.offline.Run, a.monitorWhatsApp,
+		a.detector.Run, a.handleReloads, a.dispatcher.Run, a.outbox.Run, a.offline.Run, a.followRetention, a.activity.Run,
 		newExpectedCounter(a.registry, a.store.Accounts.CountExpected).Run, a.watchLostKeys, a.store.Traffic.Run,
 		a.store.Eraser.Run, a.store.Index.Run, a.search.Run, a.watchErasures, a.keepNodeRecord, a.redundancy.Run, a.storeMetrics.Run,
-		a.activity.Run, a.leaser.WatchPeers, a.newMemoryMonitor().Run,
+
+		// The health checks.
+		a.health.Run, a.monitorWhatsApp, a.monitorDisk, a.monitorClock, a.leaser.WatchPeers, a.newMemoryMonitor().Run,
 	} {
 		a.loops.Go(func() { loop(ctx) })
 	}

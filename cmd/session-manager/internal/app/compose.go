@@ -53,7 +53,7 @@ func (a *app) join(ctx context.Context) (err error) {
 		PublicURL: o.PublicURL, FileGuard: o.addressGuard(o.Media.AllowPrivate), Dir: o.Media.Dir, Spool: a.spool, MaxFileSize: o.Media.MaxSize,
 		CacheSize: o.Media.Cache, Converters: o.Media.Converters, Transcriber: transcribe.New(o.Media.Transcribe, o.Log),
 		Timing: o.Timing, Log: o.Log, Registerer: a.registry, WebVersion: o.WebVersion, LoginRate: o.StartRate,
-		Versions: a.store.WebVersions, CountMessages: a.countMessages,
+		Versions: a.store.WebVersions, CountMessages: a.countMessages, Node: o.nameInFailures(),
 	})
 	return err
 }

@@ -122,7 +122,7 @@ func (a *app) buildWebhooks() {
 	a.dispatcher = webhook.New(webhook.Config{
 		Deliveries: a.store.Deliveries, Registry: registry, Transport: transport, MaxConns: a.fds.webhooks, Timing: o.Webhooks.Timing,
 		BotPauses: a.store.BotPauses, Messages: messages, Bridge: a.bridge, Suspended: a.identity.isSuspended, Metrics: a.registry, Log: o.Log,
-		Files: webhookFiles{bridgedAccounts{messages, a}},
+		Files: webhookFiles{bridgedAccounts{messages, a}}, Node: o.nameInFailures(),
 	})
 	a.webhooks = &webhook.Service{Registry: registry, DeadLetterStore: a.store.Deliveries, Dispatcher: a.dispatcher, Guard: guard}
 }

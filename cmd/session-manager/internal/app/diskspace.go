@@ -26,7 +26,7 @@ func (d *dataDir) checkFreeSpace() error {
 
 // dataError attributes an error to --data, and adds the free space if the disk is full.
 func dataError(path string, err error) error {
-	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
+	if isDiskFull(err) {
 		free, _ := freeBytes(path)
 		return ConfigError{fmt.Errorf("--data: the disk that holds %s is full (%d KB free): free up space or use another directory (%w)",
 			path, free>>10, err)}
@@ -41,6 +41,10 @@ func ExplainDataPermission(path string, err error) error {
 	}
 	return fmt.Errorf("%w. The data directory must belong to the node's user: as root, run chown -R %d:%d %s (for a container's volume, "+
 		"see 'session-manager manual docker')", err, os.Geteuid(), os.Getegid(), path)
+}
+
+func isDiskFull(err error) bool {
+	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
 }
 
 func freeBytes(path string) (uint64, error) {

@@ -35,3 +35,11 @@ func (a *app) monitorWhatsApp(ctx context.Context) {
 func (a *app) othersLackWhatsApp() bool {
 	return slices.ContainsFunc(a.view.Members(), func(m etcd.Member) bool { return m.Name != a.opts.Name && m.Lacks.OfWhatsApp() })
 }
+
+// nameInFailures returns the node's name for failures that another node might not have, or "" if there can be no other node.
+func (o Options) nameInFailures() string {
+	if len(o.Etcd.Endpoints) == 0 {
+		return ""
+	}
+	return o.Name
+}

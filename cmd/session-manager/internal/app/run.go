@@ -56,6 +56,8 @@ func Run(ctx context.Context, o Options) (err error) {
 		return dataError(o.Data, err)
 	}
 	mediaSpool := spool.New(o.Media.Dir, o.Media.Space)
+	mediaSpool.Node = o.nameInFailures()
+	mediaSpool.Log = o.Log
 	if len(o.Etcd.Endpoints) == 0 {
 		if err := o.retryStartup(ctx, data.checkFreeSpace); err != nil {
 			return err

@@ -63,7 +63,7 @@ func (sh *Shared) Fetch(ctx context.Context, c ownership.Cliente, settings accou
 	})
 	switch {
 	case err != nil && ctx.Err() != nil:
-		return nil, fmt.Errorf("%w: the download is still in progress", account.ErrFetchFailed)
+		return nil, fmt.Errorf("%w: %s", account.ErrFetchFailed, account.OnNode("the download is still in progress", sh.Config.Node))
 	case err != nil:
 		return nil, err
 	}
@@ -106,6 +106,9 @@ func (sh *Shared) DropFilesOf(accounts []ownership.Cliente) {
 // HasCachedFiles reports whether any file is cached or being downloaded.
 func (sh *Shared) HasCachedFiles() bool { return !sh.cache.IsEmpty() }
 
+// Cache returns the cache of downloaded files.
+func (sh *Shared) Cache() *cache.Cache { return sh.cache }
+
 // cacheKey returns the cache key of a message's file.
 func cacheKey(c ownership.Cliente, att attachment) cache.Key {
 	return cache.KeyOf(int64(c), att.GetMediaKey(), att.GetFileSHA256(), att.GetFileEncSHA256())
@@ -132,7 +135,7 @@ func (sh *Shared) download(ctx context.Context, settings account.Settings, att a
 	}
 	local, err := sh.Config.Spool.Open(fair.HolderOf(ctx))
 	if err != nil {
-		return nil, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
+		return nil, account.MediaBusy(err)
 	}
 	downloader := transfer.Client{HTTP: httpClient, Limit: sh.Config.MaxSize}
 	err = downloader.Download(ctx, transfer.Hosts, transfer.File{
@@ -146,7 +149,7 @@ func (sh *Shared) download(ctx context.Context, settings account.Settings, att a
 	unavailable, isHostError := errors.AsType[*transfer.Unavailable](err)
 	switch {
 	case errors.Is(err, spool.ErrFull):
-		return nil, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
+		return nil, account.MediaBusy(err)
 	case errors.Is(err, transfer.ErrGone), isHostError && errors.Is(unavailable, transfer.ErrDamaged): // the phone may have a good copy
 		return nil, &account.GoneError{Command: account.Reupload{Path: att.GetDirectPath()}}
 	case errors.Is(err, transfer.ErrDamaged): // the sender uploaded a damaged file
@@ -154,7 +157,7 @@ func (sh *Shared) download(ctx context.Context, settings account.Settings, att a
 	case errors.Is(err, transfer.ErrTooLarge):
 		return nil, account.ErrFileTooLarge
 	}
-	return nil, fmt.Errorf("%w: %v", account.ErrFetchFailed, err)
+	return nil, fmt.Errorf("%w: %s", account.ErrFetchFailed, sh.reportFailure("downloading a file from WhatsApp failed", err.Error()))
 }
 
 // parseAttachment returns the attachment of a message that is given as protobuf, or nil if it has none.

@@ -67,7 +67,11 @@ func (sh *Shared) get(ctx context.Context, u *url.URL, accept string) (*http.Res
 
 // fetch downloads a file from a URL on behalf of the context's holder.
 func (sh *Shared) fetch(ctx context.Context, rawURL string) (fetchedFile, error) {
-	return sh.fetchUpTo(ctx, rawURL, sh.Config.MaxSize)
+	f, err := sh.fetchUpTo(ctx, rawURL, sh.Config.MaxSize)
+	if failed, ok := errors.AsType[*account.FetchError](err); ok {
+		failed.Reason = sh.reportFailure("fetching a file from its URL failed", failed.Reason)
+	}
+	return f, err
 }
 
 // fetchUpTo is like fetch, for a file of at most maxSize bytes.
@@ -87,7 +91,7 @@ func (sh *Shared) fetchUpTo(ctx context.Context, rawURL string, maxSize int64) (
 	}
 	holder := fair.HolderOf(ctx)
 	if f.File, err = sh.Config.Spool.Open(holder); err != nil {
-		return f, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
+		return f, account.MediaBusy(err)
 	}
 	defer func() {
 		if err != nil {
@@ -100,7 +104,7 @@ func (sh *Shared) fetchUpTo(ctx context.Context, rawURL string, maxSize int64) (
 	case size > maxSize:
 		return f, account.ErrFileTooLarge
 	case errors.Is(err, spool.ErrFull):
-		return f, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
+		return f, account.MediaBusy(err)
 	case err != nil:
 		return f, &account.FetchError{Reason: netguard.SafeMessage(err)}
 	case size == 0:

@@ -3,12 +3,14 @@ package media
 import (
 	"cmp"
 	"context"
+	"log/slog"
 	"os"
 	"path/filepath"
 
 	"session-manager/node/account"
 	"session-manager/node/cloudapi"
 	"session-manager/node/lib/fair"
+	"session-manager/node/lib/lograte"
 	"session-manager/node/lib/netguard"
 	"session-manager/node/media/cache"
 	"session-manager/node/media/convert"
@@ -28,6 +30,9 @@ type Config struct {
 	Converters convert.Programs // optional
 
 	Transcriber *transcribe.Client // optional
+
+	Node string       // the node's name in failures; "" if it runs alone
+	Log  *slog.Logger // required with Node
 }
 
 // Shared holds what the transfers of all accounts of a node share. It is safe for concurrent use.
@@ -44,6 +49,7 @@ type Shared struct {
 	converter *convert.Converter
 	lanes     map[convert.Lane]*fair.Pool // for running converters
 	cache     *cache.Cache                // downloaded files
+	throttle  lograte.Limiter
 }
 
 // NewShared opens the cache of received files. The caller must call Close.
@@ -71,6 +77,18 @@ func NewShared(node *conn.Node, cfg Config) (*Shared, error) {
 
 // Uploading returns how many uploads are in flight.
 func (sh *Shared) Uploading() int { return int(sh.uploads.InUse()) }
+
+// reportFailure adds the node's name to the reason for a failed transfer, and logs it at a limited rate. A node that runs alone does
+// neither.
+func (sh *Shared) reportFailure(message, reason string) string {
+	if sh.Config.Node == "" {
+		return reason
+	}
+
+	reason = account.OnNode(reason, sh.Config.Node)
+	sh.throttle.Log(sh.Config.Log, slog.LevelWarn, message, nil, "cause", reason) // limited by message, because tenants can vary the reason
+	return reason
+}
 
 // Close closes the cache of received files.
 func (sh *Shared) Close() { sh.cache.Close() }

@@ -75,7 +75,7 @@ func fileError(err error) error {
 	case errors.Is(err, convert.ErrTooLarge):
 		return fmt.Errorf("%w after conversion", account.ErrFileTooLarge)
 	case isOverload(err), errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
-		return fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
+		return account.MediaBusy(err)
 	}
 	return fmt.Errorf("%w: %v", account.ErrUploadFailed, err)
 }

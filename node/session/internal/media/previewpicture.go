@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
-	"fmt"
 	"time"
 
 	"go.mau.fi/whatsmeow"
@@ -99,7 +98,7 @@ func inlineThumbnail(ctx context.Context, jpeg []byte) ([]byte, error) {
 func (s *Service) uploadPreviewPicture(ctx context.Context, client *whatsmeow.Client, jpeg []byte) (transfer.File, error) {
 	storage, err := s.shared.Config.Spool.Open(fair.HolderOf(ctx))
 	if err != nil {
-		return transfer.File{}, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
+		return transfer.File{}, account.MediaBusy(err)
 	}
 	defer storage.Close()
 	encrypted, err := transfer.Encrypt(ctx, transfer.LinkPreview, bytes.NewReader(jpeg), storage)

@@ -65,13 +65,13 @@ func (s *Service) upload(ctx context.Context, client *whatsmeow.Client, f *accou
 	defer prepared.Close()
 	encrypted, err := s.shared.Config.Spool.Open(fair.HolderOf(ctx))
 	if err != nil {
-		return upload{}, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
+		return upload{}, account.MediaBusy(err)
 	}
 	defer encrypted.Close()
 	encrypted.AllowTotal(f.Size + prepared.Content.Size() + transfer.Overhead)
 	file, err := encrypt(ctx, uploadKinds[prepared.Info.Type], prepared.Content, encrypted)
 	if errors.Is(err, spool.ErrFull) {
-		return upload{}, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
+		return upload{}, account.MediaBusy(err)
 	} else if err != nil {
 		return upload{}, fmt.Errorf("%w: %v", account.ErrUploadFailed, err)
 	}
@@ -90,7 +90,7 @@ func (s *Service) sendToHosts(ctx context.Context, client *whatsmeow.Client, fil
 	case errors.Is(err, transfer.ErrTooLarge):
 		return sent, account.ErrFileTooLarge
 	case err != nil && !conn.IsDisconnect(err):
-		return sent, fmt.Errorf("%w: %v", account.ErrUploadFailed, err)
+		return sent, fmt.Errorf("%w: %s", account.ErrUploadFailed, s.shared.reportFailure("uploading a file to WhatsApp failed", err.Error()))
 	}
 	return sent, err
 }

@@ -105,6 +105,7 @@ export default {
   "Take the inbox over from another program": "Reemplazar a otro programa que use la bandeja",
   "Test": "Probar",
   "Test failed: {why}": "La prueba falló: {why}",
+  "Test succeeded: HTTP {status} in {ms} ms (node: {node}).": "Prueba correcta: HTTP {status} en {ms} ms (nodo: {node}).",
   "Test succeeded: HTTP {status} in {ms} ms.": "Prueba correcta: HTTP {status} en {ms} ms.",
   "The bucket is connected.": "El bucket está conectado.",
   "The key only needs permission to write objects.": "La clave solo necesita permiso para escribir objetos.",

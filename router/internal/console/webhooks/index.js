@@ -72,7 +72,10 @@ export default function Webhooks({me, cliente}) {
   async function test(w) {
     const result = await change("POST", w, "/test");
     if (!result.ok) throw new Error(t("Test failed: {why}", {why: [result.message, result.response].filter(Boolean).join(" · ")}));
-    toast(t("Test succeeded: HTTP {status} in {ms} ms.", {status: result.status, ms: result.duration_ms}));
+
+    const {node, status, duration_ms: ms} = result;
+    toast(node ? t("Test succeeded: HTTP {status} in {ms} ms (node: {node}).", {status, ms, node})
+      : t("Test succeeded: HTTP {status} in {ms} ms.", {status, ms}));
   }
 
   /** @param {Webhook} w */

@@ -1,0 +1,59 @@
+package spool
+
+import (
+	"cmp"
+	"crypto/rand"
+	"errors"
+	"io/fs"
+	"log/slog"
+)
+
+// probeSize is the number of bytes that Probe writes. A full disk often has a few blocks left.
+const probeSize = 64 << 10
+
+// DiskError means that the disk has rejected a file, for example because it is full or read-only. It matches ErrFull. Its text has no
+// path, so API callers may see it.
+type DiskError struct {
+	node  string
+	cause error
+}
+
+func (e *DiskError) Error() string {
+	return cmp.Or(e.node, "this node") + " can't write to its disk: " + e.cause.Error()
+}
+
+// Unwrap returns ErrFull.
+func (*DiskError) Unwrap() error { return ErrFull }
+
+// DiskFailure logs the error of a write to the spool's directory, at a limited rate, and returns it as a *DiskError.
+func (s *Spool) DiskFailure(err error) error {
+	err = causeOf(err)
+	if s.Log != nil {
+		s.throttle.Log(s.Log, slog.LevelError, "writing to the media directory failed", err, "dir", s.dir)
+	}
+	return &DiskError{s.Node, err}
+}
+
+// Probe writes a small file that counts against no limit, and returns the system's error without a path. It doesn't sync the file,
+// because the spool never does.
+func (s *Spool) Probe() error {
+	disk, err := s.createUnlinked()
+	if err != nil {
+		return causeOf(err)
+	}
+
+	buffer := freeBlocks.Get().(*block)
+	defer freeBlocks.Put(buffer)
+	_, _ = rand.Read(buffer[:probeSize]) // zeros take no space on a file system that compresses
+
+	_, err = disk.Write(buffer[:probeSize])
+	return causeOf(cmp.Or(err, disk.Close()))
+}
+
+// causeOf removes the file's random name from an error.
+func causeOf(err error) error {
+	if withPath, ok := errors.AsType[*fs.PathError](err); ok {
+		return withPath.Err
+	}
+	return err
+}
