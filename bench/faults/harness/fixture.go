@@ -39,6 +39,8 @@ type Fixture struct {
 	PhonesForget bool          // phones lose their sessions, so undecryptable messages are expected
 	Baseline     referee.Stats // the referee's counts after pairing
 
+	MediaDisks map[string]string // mount points by node name; see Scenario.MediaMB
+
 	mu       sync.Mutex // guards the fields below
 	errs     []error    // errors of the harness itself
 	notReady int        // sessions that didn't return to READY in time
@@ -55,6 +57,12 @@ func Start(ctx context.Context, o Options, s Scenario, nodeArgs ...string) (*Fix
 			return nil, err
 		}
 		clusterOpts.StoreDir = fx.Disk
+	}
+	if s.MediaMB > 0 {
+		if err := fx.mountMediaDisks(s.MediaMB); err != nil {
+			return nil, errors.Join(err, fx.Close())
+		}
+		clusterOpts.MediaDirs = fx.MediaDisks
 	}
 	if s.Configure != nil {
 		if err := s.Configure(o, &clusterOpts); err != nil {
@@ -224,6 +232,9 @@ func (fx *Fixture) Close() error {
 	}
 	if fx.Network != nil {
 		errs = append(errs, fx.Network.close())
+	}
+	for _, dir := range fx.MediaDisks {
+		errs = append(errs, unmount(dir))
 	}
 	if fx.Disk != "" {
 		errs = append(errs, unmount(fx.Disk))

@@ -13,3 +13,5 @@ func unshare(cmd *exec.Cmd) { cmd.Err = errNeedsLinux }
 func mountTmpfs(_, _ string) error { return errNeedsLinux }
 
 func detachMount(string) error { return errNeedsLinux }
+
+func remountReadOnly(string) error { return errNeedsLinux }

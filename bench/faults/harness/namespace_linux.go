@@ -13,3 +13,7 @@ func unshare(cmd *exec.Cmd) {
 func mountTmpfs(dir, options string) error { return syscall.Mount("none", dir, "tmpfs", 0, options) }
 
 func detachMount(dir string) error { return syscall.Unmount(dir, syscall.MNT_DETACH) }
+
+func remountReadOnly(dir string) error {
+	return syscall.Mount("none", dir, "", syscall.MS_REMOUNT|syscall.MS_RDONLY, "")
+}

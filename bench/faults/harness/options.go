@@ -45,6 +45,7 @@ type Scenario struct {
 	Defaults     Options // the scenario's full size
 	NeedsNetwork bool    // needs network namespaces, and therefore root
 	StoreMB      int     // if positive, the store gets a file system of this size; needs root
+	MediaMB      int     // if positive, each node's --media-dir is a file system of this size; needs NeedsNetwork
 	EtcdMembers  int     // 0 means 1
 	KeepsHistory bool    // a failed run keeps its directory, even a temporary one
 	MustFail     bool    // shows that the checks can fail, so "all" leaves it out

@@ -156,6 +156,13 @@ func (c *Client) ClusterInfo(ctx context.Context) (out Info, err error) {
 	return out, err
 }
 
+// Do sends any request, with an optional body that it encodes as JSON, and returns the JSON of the response.
+func (c *Client) Do(ctx context.Context, method, path string, cliente ownership.Cliente, body any) (string, error) {
+	var out json.RawMessage
+	_, err := c.call(ctx, request{method: method, path: path, cliente: cliente, body: body, into: &out})
+	return string(out), err
+}
+
 type request struct {
 	method, path string
 	cliente      ownership.Cliente // 0 omits the X-Cliente-Id header

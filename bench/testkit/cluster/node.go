@@ -71,6 +71,9 @@ func (c *Cluster) newNode() (*Node, error) {
 		}
 		args = append(args, flag, addr)
 	}
+	if dir := c.o.MediaDirs[name]; dir != "" {
+		args = append(args, "--media-dir", dir)
+	}
 	if !c.o.Embedded {
 		args = append(args, "--etcd", c.endpoints())
 	}

@@ -48,6 +48,9 @@ type Options struct {
 	RefreshCodes bool
 	NodeArgs     []string // extra flags for every node
 	EtcdArgs     []string // extra flags for every etcd member
+
+	MediaDirs map[string]string // --media-dir by node name; optional
+
 	// Place returns the network of a process, given its name: node1, etcd1, patroni1, emulator or postgres. If Place is nil, all
 	// processes use this machine's loopback interface.
 	Place func(name string) (Place, error)

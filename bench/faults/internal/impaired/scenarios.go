@@ -16,6 +16,20 @@ var Scenarios = map[string]harness.Scenario{
 	"wrong-address": {About: "a node restarts and advertises an address that no node can reach; it must get no accounts",
 		Defaults: small, NeedsNetwork: true, Run: wrongAddress},
 
+	"address-forbidden": {About: "WhatsApp responds with 403 to one node's address; its accounts must move",
+		Defaults: small, NeedsNetwork: true, Run: addressForbidden},
+	"egress-blocked": {About: "a node can't reach a webhook, a file's URL or the media hosts; the failures must name it",
+		Defaults: small, NeedsNetwork: true, NodeArgs: allowPrivate, Run: egressBlocked},
+
+	"media-full": {About: "another program fills the disk of a node that has a small cache; its accounts must move",
+		Defaults: small, NeedsNetwork: true, MediaMB: mediaMB, Run: mediaFull},
+	"media-keeps-filling": {About: "another program keeps filling the disk of a node that has a large cache; its accounts must move",
+		Defaults: small, NeedsNetwork: true, MediaMB: mediaMB, Run: mediaKeepsFilling},
+	"media-read-only": {About: "a node's disk becomes read-only; its accounts must move",
+		Defaults: small, NeedsNetwork: true, MediaMB: mediaMB, Run: mediaReadOnly},
+	"media-tenant-filled": {About: "a tenant's file fills a node's disk; that must be reported, and no account may move",
+		Defaults: small, NeedsNetwork: true, MediaMB: mediaMB, NodeArgs: allowPrivate, Run: mediaTenantFilled},
+
 	"crash-loop": {About: "a node crashes whenever it has accounts; it must take none after the third crash",
 		Defaults: small, Run: crashLoop},
 	"short-of-memory": {About: "two nodes die, and the third lacks the memory for all accounts; the rest must wait until the nodes return",

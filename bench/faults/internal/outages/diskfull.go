@@ -2,33 +2,12 @@ package outages
 
 import (
 	"context"
-	"errors"
 	"os"
-	"path/filepath"
-	"syscall"
 	"time"
 
 	"session-manager/bench/faults/harness"
 	"session-manager/bench/testkit"
 )
-
-// fillDisk writes a file until the disk is full, and returns its name.
-func fillDisk(dir string) (string, error) {
-	f, err := os.Create(filepath.Join(dir, "ballast"))
-	if err != nil {
-		return "", err
-	}
-	defer f.Close()
-	for size := 1 << 20; size > 0; size /= 2 {
-		for err = nil; err == nil; {
-			_, err = f.Write(make([]byte, size))
-		}
-		if !errors.Is(err, syscall.ENOSPC) {
-			return "", err
-		}
-	}
-	return f.Name(), nil
-}
 
 // diskFull fills the store's disk for a while. A node that can't send must report that in /readyz, and accounts must
 // not reconnect in a loop.
@@ -39,7 +18,7 @@ func diskFull(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 		return err
 	}
 	start := time.Now()
-	ballast, err := fillDisk(fx.Disk)
+	ballast, err := harness.FillDisk(fx.Disk)
 	if err != nil {
 		return err
 	}
