@@ -139,7 +139,7 @@ func TestNodeNameBelongsToOneProcess(t *testing.T) {
 		if err := c.PutMember(ctx, second); !errors.Is(err, ErrNameTaken) {
 			t.Errorf("got %v", err)
 		}
-		if m, ok, err := c.Member(ctx, "n1"); err != nil || !ok || m != first {
+		if m, ok, err := c.Member(ctx, "n1"); err != nil || !ok || !m.Equal(first) {
 			t.Errorf("%+v, %v, %v", m, ok, err)
 		}
 		if err := c.Revoke(ctx, first.Lease); err != nil {
