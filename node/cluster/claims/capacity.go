@@ -79,8 +79,8 @@ func (k *Keeper) SetShortage(err error) {
 // startupTime is how long after its start a session may still allocate much of its memory.
 const startupTime = 2 * time.Second
 
-// AllowStarts lets n accounts start until the next call, including those that are still starting. Others stay in the queue. A measurement of
-// free memory doesn't include the starting accounts yet, and a failover queues hundreds at once. There is no limit before the first call.
+// AllowStarts lets n accounts start until the next call, including those that are still starting. Others stay in the queue. A measurement
+// of free memory doesn't include the starting accounts yet, and a failover queues hundreds at once. Before the first call, all may start.
 func (k *Keeper) AllowStarts(n int) {
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -59,7 +59,7 @@ func TestFormerOwnersLastUntilReplacedOrExpired(t *testing.T) {
 	}, now)
 	v.former = v.former.clone()
 	v.former.record([]Event{{Kind: OwnerSet, Cliente: 2}}, now.Add(time.Minute))
-	if f, ok := v.Former(1); !ok || f != (Former{Owner: owner, Member: member, Gone: now}) {
+	if f, ok := v.Former(1); !ok || f.Owner != owner || !f.Member.Equal(member) || !f.Gone.Equal(now) {
 		t.Errorf("%+v, %v", f, ok)
 	}
 	for _, c := range []ownership.Cliente{2, 3} {

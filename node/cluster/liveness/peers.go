@@ -73,7 +73,7 @@ func (l *Leaser) probePeers(ctx context.Context) {
 }
 
 // probePeer connects to another node, and records and reports whether that worked. Once the process has been identified at its address,
-// it's enough that its kernel accepts the connection, so that a busy process, or one at its limit of connections, doesn't count as unreachable.
+// it's enough that its kernel accepts the connection. A busy process, or one at its limit of connections, isn't unreachable.
 func (l *Leaser) probePeer(ctx context.Context, m etcd.Member, isIdentified bool) bool {
 	start := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, CheckTimeout)
