@@ -73,6 +73,12 @@ func (f *rollingFixture) rollBackAndForth(checks []func(*cluster.Node)) {
 			}
 		}
 	}
+
+	for _, n := range f.Nodes() {
+		if log := n.Log(); strings.Contains(log, "node is cut off") || strings.Contains(log, "check=peers") {
+			f.t.Errorf("%s was taken for impaired", n.Name())
+		}
+	}
 }
 
 // endRollback checks that without --keep-rollback, a new feature waits only for the last node of release 1.0.

@@ -24,8 +24,8 @@ import (
 	"session-manager/node/store/storetest"
 )
 
-// stepTimeout limits the wait for one step. It must be well below the 75 s after which whatsmeow gives up on a query.
-const stepTimeout = 20 * time.Second
+// stepTimeout limits the wait for one step. It must be below the 75 s after which whatsmeow gives up on a query.
+const stepTimeout = testwait.Timeout
 
 // contract is a whatsmeow client on the real store. It records store calls, events and stanzas as one list of steps.
 type contract struct {
