@@ -148,7 +148,7 @@ func (c clusterStatus) print(out io.Writer) error {
 		}
 	}
 	if c.Pinned != nil {
-		c.Pinned.print(out)
+		c.Pinned.print(out, c.Ring.Members)
 	}
 	if c.Backup != nil {
 		c.Backup.print(out)
@@ -187,12 +187,16 @@ type pinStatus struct {
 	} `json:"items"`
 }
 
-func (p pinStatus) print(out io.Writer) {
+func (p pinStatus) print(out io.Writer, accepting []string) {
 	fmt.Fprintln(out, "Pinned accounts:", p.Total)
 
 	shown := p.Items[:min(len(p.Items), maxPrintedPins)]
 	for _, pin := range shown {
-		fmt.Fprintf(out, "  - %d to %s\n", pin.Cliente, pin.Node)
+		var remark string
+		if !slices.Contains(accepting, pin.Node) {
+			remark = ", which accepts no accounts now"
+		}
+		fmt.Fprintf(out, "  - %d to %s%s\n", pin.Cliente, pin.Node, remark)
 	}
 	if rest := p.Total - len(shown); rest > 0 {
 		fmt.Fprintf(out, "  - and %d more (--json lists %d)\n", rest, len(p.Items))

@@ -44,7 +44,7 @@ type rule struct {
 // rules is the table of checks. The order of the first two rows is that of etcd.Member.Lacks in earlier releases.
 var rules = []rule{
 	{check: Store, effect: Leave, patience: lostAfter,
-		problem: "no connection to the database", advice: "Check its network, firewall and DNS"},
+		problem: "no connection to the database", advice: "Check that the database is running, and the node's network, firewall and DNS"},
 	{check: WhatsApp, effect: Leave, patience: lostAfter,
 		problem: "no connection to WhatsApp", advice: "Check its network, firewall, DNS and --proxy"},
 	{check: Peers, effect: Leave, patience: PeerProbeInterval, // by then all nodes have published their side

@@ -19,6 +19,7 @@ type fault struct {
 func (e *evidence) fault(r rule, recovery time.Duration) fault {
 	f := fault{rule: r, since: e.since, cause: e.cause}
 	if e.failures == 0 {
+		f.cause = "" // it no longer holds
 		f.until = e.passingSince.Add(recovery)
 	}
 	return f

@@ -17,7 +17,7 @@ import (
 
 var (
 	// ErrDrained means that an operator has drained this node.
-	ErrDrained = errors.New("this node is drained; run session-manager drain --undo to let it accept accounts again")
+	ErrDrained = errors.New("this node is drained; run session-manager drain NODE --undo to let it accept accounts again")
 	// ErrBarred means that etcd and the store don't belong together (rule 1), so that this node takes no accounts.
 	ErrBarred = errors.New("this node is not accepting accounts")
 	// ErrFlapping means that this node has lost its lease too often and takes no accounts for a while (rule 8).

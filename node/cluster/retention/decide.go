@@ -11,6 +11,7 @@ package retention
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"session-manager/node/cluster/etcd"
@@ -60,6 +61,7 @@ type decision struct {
 func decide(flag string, current time.Duration, n nodes, settled time.Duration) decision {
 	var obstacle string
 	var values []time.Duration
+	var names []string // of the nodes with those values
 	for _, m := range n.running {
 		value, err := time.ParseDuration(m.Flags[flag])
 		switch {
@@ -71,22 +73,22 @@ func decide(flag string, current time.Duration, n nodes, settled time.Duration) 
 		default:
 			current = longer(current, value)
 			values = append(values, value)
+			names = append(names, m.Name)
 		}
 	}
 
-	isShorter := false
 	for _, value := range values {
-		isShorter = isShorter || value != current
 		if value != values[0] {
 			obstacle = "the nodes have different values"
 		}
 	}
 
+	shorter := slices.IndexFunc(values, func(value time.Duration) bool { return value != current })
 	switch {
-	case !isShorter:
+	case shorter < 0:
 		return decision{value: current}
 	case obstacle != "":
-		return decision{value: current, obstacle: obstacle}
+		return decision{value: current, obstacle: fmt.Sprintf("%s (%s has %v)", obstacle, names[shorter], values[shorter])}
 	case len(n.missing) > 0:
 		return decision{value: current, obstacle: n.missing[0] + " is missing"}
 	case settled < settleTime && !n.isSingle:

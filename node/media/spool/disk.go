@@ -6,10 +6,18 @@ import (
 	"errors"
 	"io/fs"
 	"log/slog"
+	"syscall"
+
+	"session-manager/node/lib/platform"
 )
 
-// probeSize is the number of bytes that Probe writes. A full disk often has a few blocks left.
-const probeSize = 64 << 10
+const (
+	// probeSize is the number of bytes that Probe writes.
+	probeSize = 64 << 10
+	// probeSpace is the number of bytes that Probe reserves without writing them. A full disk often has some blocks left, for example
+	// those of the last process's crash report, but no room for a photo.
+	probeSpace = 2 << 20
+)
 
 // DiskError means that the disk has rejected a file, for example because it is full or read-only. It matches ErrFull. Its text has no
 // path, so API callers may see it.
@@ -47,7 +55,15 @@ func (s *Spool) Probe() error {
 	_, _ = rand.Read(buffer[:probeSize]) // zeros take no space on a file system that compresses
 
 	_, err = disk.Write(buffer[:probeSize])
+	if failure := platform.Preallocate(disk, probeSpace); IsDiskFull(failure) { // not all file systems support this
+		err = failure
+	}
 	return causeOf(cmp.Or(err, disk.Close()))
+}
+
+// IsDiskFull reports whether a system's error means that a disk or a quota is full.
+func IsDiskFull(err error) bool {
+	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
 }
 
 // causeOf removes the file's random name from an error.

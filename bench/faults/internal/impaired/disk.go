@@ -19,9 +19,15 @@ import (
 // mediaMB is the size of each node's media disk.
 const mediaMB = 64
 
+// mediaFull leaves a few blocks free, as a restart of the node does.
 func mediaFull(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	const cached = 3 << 20
-	return breakDisk(ctx, fx, r, cached, syscall.ENOSPC, func(node string) error { return fillAllBut(ctx, fx.MediaDisks[node], cached) })
+	const free = 128 << 10
+
+	return breakDisk(ctx, fx, r, cached, syscall.ENOSPC, func(node string) error {
+		spare := filepath.Join(fx.MediaDisks[node], "spare")
+		return errors.Join(os.WriteFile(spare, make([]byte, free), 0o600), fillAllBut(ctx, fx.MediaDisks[node], cached+free), os.Remove(spare))
+	})
 }
 
 // mediaKeepsFilling also takes the space that the node frees by clearing its cache, as a growing log would.

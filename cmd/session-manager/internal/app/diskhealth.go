@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"session-manager/node/cluster/health"
+	"session-manager/node/media/spool"
 )
 
 const (
@@ -45,7 +46,7 @@ func blameWrite(err error, fileBytes int64) (disk, files error) {
 	switch {
 	case errors.Is(err, syscall.EMFILE), errors.Is(err, syscall.ENFILE), errors.Is(err, syscall.ENOMEM): // caused by load
 		return nil, nil
-	case isDiskFull(err) && fileBytes >= minFileSpace:
+	case spool.IsDiskFull(err) && fileBytes >= minFileSpace:
 		return nil, err
 	}
 	return err, nil

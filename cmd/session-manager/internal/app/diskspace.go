@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"syscall"
+
+	"session-manager/node/media/spool"
 )
 
 // minFirstStartBytes is the free space that a first start requires. A SQLite store and its log take 8 MB before the
@@ -26,7 +28,7 @@ func (d *dataDir) checkFreeSpace() error {
 
 // dataError attributes an error to --data, and adds the free space if the disk is full.
 func dataError(path string, err error) error {
-	if isDiskFull(err) {
+	if spool.IsDiskFull(err) {
 		free, _ := freeBytes(path)
 		return ConfigError{fmt.Errorf("--data: the disk that holds %s is full (%d KB free): free up space or use another directory (%w)",
 			path, free>>10, err)}
@@ -41,10 +43,6 @@ func ExplainDataPermission(path string, err error) error {
 	}
 	return fmt.Errorf("%w. The data directory must belong to the node's user: as root, run chown -R %d:%d %s (for a container's volume, "+
 		"see 'session-manager manual docker')", err, os.Geteuid(), os.Getegid(), path)
-}
-
-func isDiskFull(err error) bool {
-	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT)
 }
 
 func freeBytes(path string) (uint64, error) {

@@ -62,15 +62,14 @@ func (a *app) findings() []findingInfo {
 	return all
 }
 
-// waitingForRoom returns an error if accounts are offline because the nodes that could run them are full.
+// waitingForRoom returns an error if accounts are offline because no node accepts them.
 func (a *app) waitingForRoom() error {
-	isFull := func(m etcd.Member) bool { return m.State == etcd.StateFull }
-	if !slices.ContainsFunc(a.leaser.Members(), isFull) || len(a.placement.RingMembers()) > 0 {
+	if slices.ContainsFunc(a.leaser.Members(), func(m etcd.Member) bool { return m.State == etcd.StateReady }) {
 		return nil
 	}
 
 	if waiting := a.reconciler.Unowned.Load(); waiting > 0 {
-		return fmt.Errorf("no node has room for %d of the linked accounts, which stay offline; add nodes or raise their limits", waiting)
+		return fmt.Errorf("no node has room for %d of the linked accounts, which stay offline; add nodes, raise limits or undo a drain", waiting)
 	}
 	return nil
 }

@@ -78,7 +78,7 @@ func (m *memoryMonitor) record(check health.Check, b memory.Budget) {
 
 	var err error
 	if b.IsShort(m.wasShort(check)) {
-		err = fmt.Errorf("the limit of %s is %s", b.Source, humanize.IBytes(uint64(b.Limit)))
+		err = fmt.Errorf("%s in use, and the limit of %s is %s", humanize.IBytes(uint64(b.Used)), b.Source, humanize.IBytes(uint64(b.Limit)))
 	}
 	m.leaser.RecordCheck(check, time.Now(), err)
 }
