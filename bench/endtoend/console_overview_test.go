@@ -36,6 +36,7 @@ func (b browser) confirmNodeAction(n *cluster.Node, label string) {
 	b.t.Helper()
 	b.clickButton(nodeRow(n), label)
 	b.clickButton("dialog", label)
+	b.run(chromedp.WaitNotPresent("dialog")) // until then, it would take the next click
 }
 
 func TestConsoleShowsAFailingWebhookAndADeadNode(t *testing.T) {
