@@ -6,9 +6,8 @@ import (
 	"errors"
 	"io/fs"
 	"log/slog"
+	"os"
 	"syscall"
-
-	"session-manager/node/lib/platform"
 )
 
 const (
@@ -43,8 +42,8 @@ func (s *Spool) DiskFailure(err error) error {
 }
 
 // Probe writes a small file that counts against no limit, and returns the system's error without a path. It doesn't sync the file,
-// because the spool never does.
-func (s *Spool) Probe() error {
+// because the spool never does. preallocate is platform.Preallocate, which the pure packages that import this one must not depend on.
+func (s *Spool) Probe(preallocate func(*os.File, int64) error) error {
 	disk, err := s.createUnlinked()
 	if err != nil {
 		return causeOf(err)
@@ -55,7 +54,7 @@ func (s *Spool) Probe() error {
 	_, _ = rand.Read(buffer[:probeSize]) // zeros take no space on a file system that compresses
 
 	_, err = disk.Write(buffer[:probeSize])
-	if failure := platform.Preallocate(disk, probeSpace); IsDiskFull(failure) { // not all file systems support this
+	if failure := preallocate(disk, probeSpace); IsDiskFull(failure) { // not all file systems support this
 		err = failure
 	}
 	return causeOf(cmp.Or(err, disk.Close()))

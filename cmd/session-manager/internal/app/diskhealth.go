@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"session-manager/node/cluster/health"
+	"session-manager/node/lib/platform"
 	"session-manager/node/media/spool"
 )
 
@@ -27,7 +28,7 @@ func (a *app) monitorDisk(ctx context.Context) {
 	every(ctx, diskInterval, func() {
 		start := time.Now()
 		before := fileBytes() // the file that fills the disk fails too, and may be gone afterwards
-		err := a.spool.Probe()
+		err := a.spool.Probe(platform.Preallocate)
 
 		disk, files := blameWrite(err, max(before, fileBytes()))
 		a.leaser.RecordCheck(health.Disk, start, disk)

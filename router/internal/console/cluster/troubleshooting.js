@@ -26,7 +26,7 @@ const troubles = [
   [/^WhatsApp/, t("The node checks for a newer version every 10 minutes and on SIGHUP.")],
   [/lease/, t("Neither etcd nor the database confirms the node's lease, so it has stopped its accounts. It resumes automatically.")],
   [/database rejects writes|^database/,
-    t("The database is read-only or full, or its synchronous standby is down. Sending resumes when it accepts writes again.")],
+    t("The database is down, read-only or full, or its synchronous standby is down. Sending resumes when it accepts writes again.")],
   [/^etcd/, t("Repair etcd. The log and /cluster show the cause.")],
   [/^acquiring/, t("Requests for new accounts return 503 immediately. The node retries at least every 5 s.")],
 ];
