@@ -72,7 +72,7 @@ export default {
   "The database hides its replication, or this node is starting.":
     "La base de datos oculta su replicación o este nodo se está iniciando.",
   "The database is down, read-only or full, or its synchronous standby is down. Sending resumes when it accepts writes again.":
-    "La base de datos está caída o llena, es de solo lectura o perdió su réplica síncrona. Los envíos se reanudarán cuando acepte escrituras.",
+    "La base de datos está caída o llena, es de solo lectura o perdió su réplica síncrona. Los envíos seguirán cuando acepte escrituras.",
   "The drain was undone.": "Se deshizo el vaciado.",
   "The node checks for a newer version every 10 minutes and on SIGHUP.":
     "El nodo busca una versión más reciente cada 10 minutos y al recibir SIGHUP.",
