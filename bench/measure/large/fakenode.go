@@ -28,10 +28,12 @@ const fakeLeaseTTL = 24 * time.Hour
 // keep-alive connections (rule 9). It runs no sessions and serves no requests.
 type fakeNode struct {
 	etcd.Member
-	ownerRecord string // the value of its ownership keys
-	gossip      *gossip.Gossip
-	port        *peer.Server
-	serving     sync.WaitGroup
+	ownerRecord  string // the value of its ownership keys
+	gossip       *gossip.Gossip
+	port         *peer.Server
+	auth         *peer.Authenticator
+	serving      sync.WaitGroup
+	stopGreeting func()
 }
 
 // startFakeNode adds a fake node to a cluster whose nodes have agreed on a secret through etcd. The caller closes it.
@@ -48,7 +50,7 @@ func startFakeNode(ctx context.Context, kv *clientv3.Client, name string, seeds 
 	if err != nil {
 		return nil, err
 	}
-	n := &fakeNode{}
+	n := &fakeNode{stopGreeting: func() {}}
 	n.gossip, err = gossip.Start(gossip.Config{Name: name, Bind: "127.0.0.1:0", Seeds: func() []string { return seeds },
 		Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
@@ -61,10 +63,10 @@ func startFakeNode(ctx context.Context, kv *clientv3.Client, name string, seeds 
 		Health: etcd.Health{Lacks: etcd.LacksNothing},
 	}
 	n.ownerRecord = fmt.Sprintf(`{"node":%q,"incarnation":%q}`, name, n.Incarnation)
-	auth := &peer.Authenticator{Node: name, Address: address}
-	auth.SetSecrets(peer.Secrets{Keys: [][]byte{secret}, Generated: true})
-	n.port = peer.NewServer(peer.ServerConfig{Auth: auth, Incarnation: n.Incarnation})
-	n.serving.Go(func() { _ = n.port.Serve(peer.Listen(listener, auth, nil)) }) // returns after close
+	n.auth = &peer.Authenticator{Node: name, Address: address}
+	n.auth.SetSecrets(peer.Secrets{Keys: [][]byte{secret}, Generated: true})
+	n.port = peer.NewServer(peer.ServerConfig{Auth: n.auth, Incarnation: n.Incarnation})
+	n.serving.Go(func() { _ = n.port.Serve(peer.Listen(listener, n.auth, nil)) }) // returns after close
 
 	record, err := json.Marshal(n.Member)
 	if err == nil {
@@ -75,6 +77,35 @@ func startFakeNode(ctx context.Context, kv *clientv3.Client, name string, seeds 
 		return nil, err
 	}
 	return n, nil
+}
+
+// greet connects to each new process of the named node, which takes no accounts until a peer has reached it (rule 8).
+func (n *fakeNode) greet(kv *clientv3.Client, name string) {
+	ctx, cancel := context.WithCancel(context.Background())
+	n.stopGreeting = cancel
+	changes := kv.Watch(ctx, etcd.DefaultPrefix+"nodes/"+name)
+
+	n.serving.Go(func() {
+		for change := range changes {
+			for _, event := range change.Events {
+				var m etcd.Member
+				if json.Unmarshal(event.Kv.Value, &m) == nil && m.IsJoining {
+					n.connect(ctx, m)
+				}
+			}
+		}
+	})
+}
+
+// connect opens and closes a keep-alive connection. After a failure, the other node doesn't become ready, and its log has the reason.
+func (n *fakeNode) connect(ctx context.Context, m etcd.Member) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+
+	conn, err := peer.Watcher{Auth: n.auth}.Open(ctx, peer.Node{Name: m.Name, Address: m.Address}, m.Incarnation)
+	if err == nil {
+		_ = conn.Close()
+	}
 }
 
 func readSecret(ctx context.Context, kv *clientv3.Client) ([]byte, error) {
@@ -96,6 +127,7 @@ func (n *fakeNode) own(c ownership.Cliente) clientv3.Op {
 }
 
 func (n *fakeNode) close() {
+	n.stopGreeting()
 	n.port.Close()
 	n.serving.Wait()
 	_ = n.gossip.Close() // only closes sockets

@@ -48,6 +48,8 @@ func (h *neighborhood) populate(ctx context.Context, nodes, accounts int) (err e
 		h.fakes, names = append(h.fakes, n), append(names, n.Name)
 		seeds = []string{h.fakes[0].Gossip}
 	}
+	h.fakes[0].greet(h.kv, h.FirstNode().Name())
+
 	slices.Sort(names)
 	h.owned, h.ring = accounts, ring.New(names)
 	g, ctx := errgroup.WithContext(ctx)
