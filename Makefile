@@ -22,7 +22,7 @@ export GOFLAGS
 .PHONY: $(BIN)/session-manager $(BIN)/whatsapp-emulator $(BIN)/bench $(BIN)/etcd test-deps fuzz check-macos vulnerabilities
 .PHONY: check-typescript check-python check-n8n n8n-package test-n8n clients mcp-clients licenses bench secrets
 .PHONY: test-programs test-raced test-unraced test-alone json-quick json-raced json-unraced json-alone coverage
-.PHONY: image image-minimal compose-test unit clean
+.PHONY: cluster ansible check-ansible image image-minimal compose-test unit clean
 
 # Builds static binaries. bin/etcd is the stock server, for test clusters on one machine.
 build: programs $(BIN)/bench $(BIN)/etcd
@@ -60,6 +60,28 @@ release-test: release
 EMULATED := $(filter --emulator,$(ARGS))
 run: $(BIN)/session-manager $(if $(EMULATED),$(BIN)/whatsapp-emulator)
 	$(BIN)/session-manager serve $(if $(EMULATED),,--data ./data )$(ARGS)
+
+# Creates or updates the cluster that INVENTORY describes. deploy/docs/cluster.md explains the other variables.
+ARCH    ?= amd64
+ANSIBLE := $(abspath $(BIN))/ansible
+REQUEST  = {"request": {"tool": "$(abspath $(or $(PROGRAMS),$(BIN)))/session-manager", \
+           "programs": "$(abspath $(or $(PROGRAMS),$(BIN)/linux))", \
+           "replace": "$(REPLACE)", "restore": "$(RESTORE)", "encrypt": "$(ENCRYPT)", "rotate": "$(ROTATE)"}}
+# Ansible imports a key type that its cryptography library has deprecated.
+cluster check-ansible: export PYTHONWARNINGS = ignore:DSA is deprecated
+cluster: ansible
+	@test -f "$(INVENTORY)" || { echo "Copy deploy/ansible/cluster.example.yml to cluster.yml, and pass INVENTORY=cluster.yml."; exit 2; }
+ifndef PROGRAMS
+	@echo "Building the programs. The first build takes some minutes."
+	@$(MAKE) -s $(BIN)/session-manager
+	@GOOS=linux GOARCH=$(ARCH) $(MAKE) -s $(BIN)/linux/session-manager $(BIN)/linux/etcd BIN=$(BIN)/linux GOFLAGS="$(GOFLAGS) -buildvcs=false"
+endif
+	@ANSIBLE_CONFIG=deploy/ansible/ansible.cfg "$(ANSIBLE)/bin/ansible-playbook" -i "$(INVENTORY)" -e '$(REQUEST)' $(ARGS) \
+		deploy/ansible/playbook.yml
+
+# Installs the pinned ansible-core in bin/ansible. Needs Python 3.11.
+ansible:
+	@deploy/ansible/install.sh "$(ANSIBLE)"
 
 # Demonstrates the whole product against the emulator. KEEP=1 leaves the cluster running.
 demo: build
@@ -113,6 +135,16 @@ check-python:
 	$(BIN)/python-lint/bin/pip install -q --disable-pip-version-check --only-binary :all: -r bench/interop/openapi/lint-requirements.txt
 	$(BIN)/python-lint/bin/ruff check --no-cache $(TYPED_PYTHON)
 	$(BIN)/python-lint/bin/mypy --cache-dir $(BIN)/mypy --ignore-missing-imports $(TYPED_PYTHON)
+
+# Checks the playbook with ansible-lint, and its Python with ruff, mypy and the planner's tests.
+check-ansible: $(BIN)/session-manager $(BIN)/etcd
+	deploy/install.sh python openssl
+	python3 -m venv "$(ANSIBLE)-lint"
+	"$(ANSIBLE)-lint/bin/pip" install -q --disable-pip-version-check --only-binary :all: \
+		-r deploy/ansible/lint-requirements.txt -r bench/interop/openapi/lint-requirements.txt
+	cd deploy/ansible && export PATH="$(ANSIBLE)-lint/bin:$$PATH" && ansible-lint --strict --project-dir . playbook.yml && \
+		ruff check --no-cache . && mypy --strict --cache-dir "$(ANSIBLE)-lint/mypy" --ignore-missing-imports planner library && \
+		TEST_PROGRAMS="$(abspath $(BIN))" python -B -m unittest
 
 # Checks the n8n node with n8n's linter, tsc in strict mode and its unit tests. Needs Node.js 20 and npm.
 check-n8n:
@@ -228,7 +260,7 @@ test-all: coverage test-raced test-unraced test-alone check-macos
 
 # Each of these runs a part of the Go tests, including the slow ones.
 test-raced test-unraced test-alone: test-%: test-programs test-deps
-	deploy/install.sh node-express npm php patroni litestream pgbackrest seaweedfs
+	deploy/install.sh node-express npm php patroni litestream seaweedfs caddy machines
 	@TEST_ALL=1 $(REPORT) json-$*
 
 # Runs each fuzz target for FUZZTIME, a minute by default. JOBS=4 runs four at once. PACKAGES="./router ./node/media" selects directories.

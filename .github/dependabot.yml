@@ -28,7 +28,7 @@ updates:
       npm: {update-types: [minor, patch]}
 
   - package-ecosystem: pip
-    directory: /deploy/patroni
+    directories: [/deploy/patroni, /deploy/ansible]
     schedule: {interval: monthly}
     groups:
       pip: {update-types: [minor, patch]}

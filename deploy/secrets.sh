@@ -1,13 +1,14 @@
 #!/bin/sh
 # Generates a cluster's secrets in DIR. Existing secrets are kept, so it is safe to run again.
-#   secrets.sh [PROGRAM [DIR [NAMES]]]
+#   secrets.sh [PROGRAM [DIR [NAMES [MACHINE...]]]]
 # PROGRAM is the session-manager binary, and NAMES are the subject alternative names of the cluster's machines. The
 # defaults suit docker-compose.yml. Only its owner can enter DIR, but the mounted files are world-readable because the containers run as
-# different users.
+# different users. Each further MACHINE runs only a node, and gets a certificate of its own.
 set -eu
 manager=${1:-$(dirname "$0")/../bin/session-manager}
 dir=${2:-$(dirname "$0")/secrets}
 names=${3:-DNS:etcd1,DNS:etcd2,DNS:etcd3}
+shift $(($# < 3 ? $# : 3))
 umask 077
 command -v openssl >/dev/null || "$(dirname "$0")/install.sh" openssl
 mkdir -p "$dir"
@@ -50,6 +51,7 @@ authority postgres
 certificate postgres postgres serverAuth "$names"
 authority node
 certificate node node serverAuth "$names"
+for machine; do certificate node "$machine" serverAuth "DNS:$machine"; done
 
 cd "$dir"
 chmod 0444 etcd_ca etcd_cert etcd_key etcd_client_cert etcd_client_key peer_ca peer_cert peer_key

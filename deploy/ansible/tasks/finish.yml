@@ -1,0 +1,44 @@
+# The steps that need all machines to be up to date.
+- name: Keep the files that a recovery needs
+  ansible.builtin.copy:
+    src: "{{ item }}"
+    dest: "{{ plan.secrets_dir }}/"
+    mode: "0600"
+  loop: "{{ plan.keep }}"
+  loop_control:
+    label: "{{ item | basename }}"
+  delegate_to: localhost
+  run_once: true
+  become: false
+  diff: false
+
+- name: Encrypt the stored credentials
+  ansible.builtin.command: /usr/local/bin/session-manager encrypt --config /etc/session-manager.yaml --yes
+  run_once: true
+  when: request.encrypt == '1'
+  changed_when: true
+
+# Each machine has its own certificate, so that renewal depends on no other. Debian's certbot.timer repeats this request when it is due.
+- name: Get the site's certificate
+  ansible.builtin.command: >-
+    certbot certonly --non-interactive --agree-tos --no-eff-email --email {{ acme_email | quote }} --server {{ plan.acme_server | quote }}
+    --cert-name session-manager --domain {{ domain }} --standalone --http-01-port 8402 --deploy-hook /etc/haproxy/renewed.sh
+    {{ '--keep-until-expiring' if found.acme_server == plan.acme_server else '--force-renewal' }}
+  throttle: 1
+  when: plan.acme_server != ''
+  register: certbot
+  changed_when: "'Successfully received certificate' in certbot.stdout"
+  failed_when: false
+
+- name: Say what to do next
+  ansible.builtin.debug:
+    msg: "{{ plan.advice }}"
+  run_once: true
+
+- name: Report a missing certificate
+  ansible.builtin.fail:
+    msg: |-
+      The cluster runs, but {{ inventory_hostname }} got no certificate. Point {{ domain }} at the machines, open port 80, and run again.
+      {{ certbot.stdout }}
+      {{ certbot.stderr }}
+  when: certbot.rc | default(0) != 0
