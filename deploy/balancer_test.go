@@ -51,12 +51,28 @@ func newFakeNode(t *testing.T, hanging bool) *fakeNode {
 	return n
 }
 
+// serveNode starts a node with its own handler.
+func serveNode(t *testing.T, handler http.HandlerFunc) *fakeNode {
+	n := &fakeNode{Server: httptest.NewServer(handler)}
+	t.Cleanup(n.Close)
+	return n
+}
+
 func isProbe(r *http.Request) bool { return r.URL.Path == "/readyz" || r.URL.Path == "/livez" }
 
 func (n *fakeNode) address() string { return strings.TrimPrefix(n.URL, "http://") }
 
-// startBalancer runs haproxy or nginx with the shipped configuration in front of nodes, and returns its address.
+// shippedConfigs has each program's configuration file.
+var shippedConfigs = map[string]string{"haproxy": "haproxy.cfg", "nginx": "nginx.conf", "caddy": "caddy/Caddyfile"}
+
+// startBalancer runs a program with the shipped configuration in front of nodes, and returns its address.
 func startBalancer(t *testing.T, program string, nodes ...*fakeNode) string {
+	t.Helper()
+	return startBalancerWith(t, program, read(t, shippedConfigs[program]), nodes...)
+}
+
+// startBalancerWith is like startBalancer, but takes the text of the configuration.
+func startBalancerWith(t *testing.T, program, text string, nodes ...*fakeNode) string {
 	t.Helper()
 	path := testbin.Require(t, program, program)
 	dir := t.TempDir()
@@ -70,10 +86,9 @@ func startBalancer(t *testing.T, program string, nodes ...*fakeNode) string {
 	var command *exec.Cmd
 	switch program {
 	case "haproxy":
-		text := read(t, "haproxy.cfg")
 		text = regexp.MustCompile(`(?s)resolvers docker\n.*?\n\n`).ReplaceAllString(text, "")
 		text = strings.NewReplacer(" resolvers docker resolve-prefer ipv4 init-addr none", "", "bind :3001", "bind "+addr,
-			"maxconn 8000", "maxconn 100", "gt 2000", "gt 25").Replace(text)
+			"maxconn 8000", "maxconn 400").Replace(text)
 		servers := ""
 		for i, n := range nodes {
 			servers += fmt.Sprintf("    server node%d %s\n", i, n.address())
@@ -82,7 +97,7 @@ func startBalancer(t *testing.T, program string, nodes ...*fakeNode) string {
 		write(t, file, text)
 		command = exec.Command(path, "-db", "-f", file)
 	case "nginx":
-		text := strings.Replace(read(t, "nginx.conf"), "listen 3001", "listen "+addr, 1)
+		text = strings.Replace(text, "listen 3001", "listen "+addr, 1)
 		servers := ""
 		for _, n := range nodes {
 			servers += "server " + n.address() + " max_fails=1 fail_timeout=2s;\n"
@@ -93,8 +108,16 @@ func startBalancer(t *testing.T, program string, nodes ...*fakeNode) string {
 			"client_body_temp_path "+dir+"/b; proxy_temp_path "+dir+"/p; fastcgi_temp_path "+dir+"/f; uwsgi_temp_path "+dir+"/u; "+
 			"scgi_temp_path "+dir+"/s;\n"+text+"}\n")
 		command = exec.Command(path, "-c", file, "-e", "stderr")
+	case "caddy":
+		write(t, file, strings.Replace(text, "session-manager:3001", nodes[0].address()+"\nbind "+ports.Loopback, 1))
+		command = exec.Command(path, "run", "--adapter", "caddyfile", "--config", file)
+		command.Env = []string{"HOME=" + dir, "DOMAIN=http://" + addr}
 	}
 	runBalancer(t, command, addr)
+
+	// Without these directories, a request fails if NGINX writes its body or its response to disk.
+	must(t, os.RemoveAll(dir+"/b"))
+	must(t, os.RemoveAll(dir+"/p"))
 	return addr
 }
 
@@ -136,45 +159,15 @@ func roundTrip(addr, method, path string) (int, string) {
 	return resp.StatusCode, string(body)
 }
 
-func TestBalancersForwardLargeUploads(t *testing.T) {
-	t.Parallel()
-	for _, program := range []string{"haproxy", "nginx"} {
-		t.Run(program, func(t *testing.T) {
-			t.Parallel()
-			received := make(chan string, 1)
-			n := &fakeNode{Server: httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-				if isProbe(r) {
-					return
-				}
-				size, _ := io.Copy(io.Discard, r.Body)
-				received <- fmt.Sprint(r.Method, " ", r.RequestURI, " ", size)
-			}))}
-			t.Cleanup(n.Server.Close)
-			addr := startBalancer(t, program, n)
-			for _, path := range []string{"/send", "/outbox"} {
-				resp, err := http.Post("http://"+addr+path, "", strings.NewReader(strings.Repeat("a", 20<<20)))
-				if err != nil {
-					t.Fatal(err)
-				}
-				_ = resp.Body.Close()
-				if resp.StatusCode != http.StatusOK {
-					t.Fatal(path, resp.Status)
-				}
-				if got := <-received; got != "POST "+path+" 20971520" {
-					t.Error(got)
-				}
-			}
-		})
-	}
-}
-
 // Cloud API clients may pass their key in the query string, which NGINX logs for other routes.
 func TestKeysInQueriesAreNotLogged(t *testing.T) {
 	t.Parallel()
 	addr := startBalancer(t, "nginx", newFakeNode(t, false))
-	for _, path := range []string{"/51?access_token=SECRET", "/v22.0/51/message_templates?access_token=SECRET",
-		"/v22.0/debug_token?input_token=SECRET", "/sessions?limit=7"} {
-		if code, body := roundTrip(addr, http.MethodGet, path); code != http.StatusOK || body != "answered" {
+	for _, request := range []string{"GET /51?access_token=SECRET", "GET /v22.0/51/message_templates?access_token=SECRET",
+		"POST /51/messages?access_token=SECRET", "DELETE /51/subscribed_apps?access_token=SECRET",
+		"GET /v22.0/debug_token?input_token=SECRET", "GET /sessions?limit=7"} {
+		method, path, _ := strings.Cut(request, " ")
+		if code, body := roundTrip(addr, method, path); code != http.StatusOK || body != "answered" {
 			t.Errorf("%s: %d %s", path, code, body)
 		}
 	}
@@ -215,18 +208,45 @@ func write(t *testing.T, file, text string) {
 
 func TestBalancersRetryReadsFromHungNode(t *testing.T) {
 	t.Parallel()
-	for _, program := range []string{"haproxy", "nginx"} {
-		t.Run(program, func(t *testing.T) {
+	for _, name := range []string{"haproxy /status", "haproxy /groups", "nginx /status"} {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
+			program, path, _ := strings.Cut(name, " ")
 			bad, good := newFakeNode(t, true), newFakeNode(t, false)
 			addr := startBalancer(t, program, bad, good)
 			for range 4 { // round-robin sends at least one to the hanging node
-				if code, body := roundTrip(addr, http.MethodGet, "/status"); code != http.StatusOK || body != "answered" {
+				if code, body := roundTrip(addr, http.MethodGet, path); code != http.StatusOK || body != "answered" {
 					t.Errorf("%d %s", code, body)
 				}
 			}
 			if len(bad.hung) == 0 {
 				t.Error("the hanging node received no request")
+			}
+		})
+	}
+}
+
+// A read whose connection breaks is retried, and so is a status request that stalls, although the node passes its health checks.
+func TestBalancersRetryReadsFromHealthyNode(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"haproxy /status", "haproxy /groups", "nginx /status", "nginx /groups"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			program, path, _ := strings.Cut(name, " ")
+			var sent atomic.Int32
+			failFirst := func(_ http.ResponseWriter, r *http.Request) {
+				if isProbe(r) || sent.Add(1) > 1 {
+					return
+				}
+				if path == "/status" {
+					<-r.Context().Done()
+				}
+				panic(http.ErrAbortHandler)
+			}
+
+			addr := startBalancer(t, program, serveNode(t, failFirst), serveNode(t, failFirst))
+			if code, body := roundTrip(addr, http.MethodGet, path); code != http.StatusOK {
+				t.Errorf("%d %s", code, body)
 			}
 		})
 	}

@@ -18,15 +18,21 @@ import (
 // startClusterProxy runs haproxy-clusters.cfg with a map in front of the clusters at two URLs, and returns its address.
 func startClusterProxy(t *testing.T, accounts, a, b string) string {
 	t.Helper()
+	return startClusterProxyWith(t, read(t, "haproxy-clusters.cfg"), accounts, a, b)
+}
+
+// startClusterProxyWith is like startClusterProxy, but takes the text of the configuration.
+func startClusterProxyWith(t *testing.T, text, accounts, a, b string) string {
+	t.Helper()
 	port, err := ports.Reserve(ports.Loopback)
 	must(t, err)
 	t.Cleanup(port.Close)
 	dir, addr := t.TempDir(), port.Address()
 	write(t, dir+"/clusters.map", accounts)
-	write(t, dir+"/config", strings.NewReplacer("bind :3001", "bind "+addr, "maxconn 8000", "maxconn 100", "/etc/haproxy", dir,
+	write(t, dir+"/config", strings.NewReplacer("bind :3001", "bind "+addr, "maxconn 8000", "maxconn 400", "/etc/haproxy", dir,
 		"a.whatsapp.example:3001", strings.TrimPrefix(a, "http://"), "b.whatsapp.example:3001", strings.TrimPrefix(b, "http://"),
 		" check inter 500ms", " check inter 1m", // a busy machine must not fail a health check
-	).Replace(read(t, "haproxy-clusters.cfg")))
+	).Replace(text))
 	runBalancer(t, exec.Command(testbin.Require(t, "haproxy", "haproxy"), "-db", "-f", dir+"/config"), addr)
 	return addr
 }

@@ -27,7 +27,8 @@ func getFrom(t *testing.T, source, addr string) (response string) {
 // One address may use a quarter of the connections, 25 of 100 in this test. HAProxy rejects the excess and still serves
 // other addresses.
 func TestHAProxyLimitsConnectionsPerAddress(t *testing.T) {
-	addr := startBalancer(t, "haproxy", newFakeNode(t, false))
+	config := strings.NewReplacer("maxconn 8000", "maxconn 100", "gt 2000", "gt 25").Replace(read(t, "haproxy.cfg"))
+	addr := startBalancerWith(t, "haproxy", config, newFakeNode(t, false))
 	for range 120 {
 		if c, err := net.DialTimeout("tcp", addr, 20*time.Second); err == nil { // excess connections may already fail here
 			defer c.Close()

@@ -56,9 +56,11 @@ func (n *failingNode) loseDatabase(t *testing.T) {
 }
 
 // summarize sends a request such as "GET /status" for account 51, and returns the response's status, Retry-After and body.
-func summarize(addr, request string) string {
+func summarize(addr, request string) string { return summarizeWithBody(addr, request, "") }
+
+func summarizeWithBody(addr, request, content string) string {
 	method, path, _ := strings.Cut(request, " ")
-	req, err := http.NewRequest(method, "http://"+addr+path, nil)
+	req, err := http.NewRequest(method, "http://"+addr+path, strings.NewReader(content))
 	if err != nil {
 		return err.Error()
 	}
@@ -75,7 +77,7 @@ func summarize(addr, request string) string {
 }
 
 // backendRequests has a request for each backend of haproxy.cfg that checks /readyz.
-var backendRequests = []string{"GET /status", "POST /session/start", "POST /send", "GET /events"}
+var backendRequests = []string{"GET /status", "GET /groups", "POST /send", "GET /events"}
 
 func TestBalancersUseLiveNodesIfNoneIsReady(t *testing.T) {
 	t.Parallel()

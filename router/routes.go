@@ -29,6 +29,9 @@ import (
 	"session-manager/router/keys"
 )
 
+// Actions returns the rows of both route tables, so that a proxy in front of the router can be tested with every route.
+func (r *Router) Actions() []call.Action { return slices.Concat(r.actions(), r.cloudActions()) }
+
 // actions assembles the route table. Each package lists its rows beside their handlers, and call.Action explains the columns. The two
 // routes here need the router itself. The Cloud API's routes have a table of their own, in cloudroutes.go.
 func (r *Router) actions() []call.Action {
