@@ -1,184 +1,169 @@
 package deploy_test
 
-import (
-	"context"
-	"fmt"
-	"os/exec"
-	"path/filepath"
-	"regexp"
-	"strings"
-	"syscall"
-	"testing"
-	"time"
+import "testing"
 
-	"session-manager/bench/testkit/testbin"
-	"session-manager/node/lib/platform"
-)
-
-// The commands in docs/cluster.md must build a cluster that survives the loss of the primary's machine without an operator. The manual's
-// other procedures for that cluster must work on it too.
+// "make cluster" must take three empty machines through a cluster's life, without losing or doubling a message. A stage that is selected
+// with -run, such as TestFirstCluster/replace, gets a new cluster.
 func TestFirstCluster(t *testing.T) {
-	out := runOnMachines(t,
-		commands(t, "cluster.md", "1.", "2.", "3.", "Install Patroni", "Create the database", "5.", "6.", "7."),
-		refused("ssh root@node3 sh -s standby < deploy/postgres.sh"),
-		refused("curl -sS --cacert ~/cluster/patroni_ca https://node1:8008/config"),
-		refused("psql -w -h node1 -U session_manager"),
+	m := startMachines(t)
+	m.cloneRelease11(t)
 
-		"power off 10.0.0.1",
-		sendText("failover"),
-		"power on 10.0.0.1",
-		awaitStandbys,
-		"ssh -n root@node1 grep 'pg_rewind.exit.code=0' /var/log/services/patroni",
-		commands(t, "cluster.md", "When a machine fails"),
+	// A stage's cluster runs the programs of 1.1, or today's.
+	const (
+		old     = "PROGRAMS=~/1.1/bin"
+		current = ""
+	)
+	stages := []struct {
+		name     string
+		programs string
+		script   []string
+	}{
+		{"create", old, checkNewCluster},
+		{"repeat", old, repeatRun},
+		{"add", old, addNode},
+		{"upgrade", old, upgradeNodes},
+		{"setting", current, applyBadSetting},
+		{"replace", current, replacePrimary},
+		{"manual", current, followManual(t)},
+	}
 
-		commands(t, "postgres.md", "Switch over"),
-		awaitSwitchover,
-		sendText("switchover"),
-		awaitStandbys,
+	created := false
+	for _, stage := range stages {
+		passed := t.Run(stage.name, func(t *testing.T) {
+			if !created {
+				m.run(t, stage.programs, "inventory; settings 'send-pace: 10ms'", "cluster", "start_traffic")
+				created = true
+			}
+			m.run(t, append([]string{stage.programs}, stage.script...)...)
+		})
+		if !passed {
+			return
+		}
+	}
+}
+
+const awaitRedundancy = "await prints 'Survives the loss of a machine: yes' status; await has_standbys"
+
+var checkNewCluster = []string{
+	"grep store_key ~/output",
+	`await all_nodes_run "$PROGRAMS"`,
+	awaitRedundancy,
+	"for n in node1 node2 node3; do serves $n ~/tls/site.pem; done",
+	`[ "$(encryption)" = encrypted ]`,
+
+	// The audit log has the caller's address, and no balancer's.
+	`for n in node1 node2 node3; do via $n api $site/webhooks -d "{\"url\":\"http://10.0.0.100/$n\",\"events\":[\"call.ended\"]}"; done`,
+	`await prints '"10\.0\.0\.100[":]' api $site/audit`,
+	`not prints '"(10\.0\.0\.[123]|127\.[0-9.]+)[":]' api $site/audit`,
+
+	"not curl -sS --cacert ~/cluster/patroni_ca https://node1:8008/config",
+	`prints 'no pg_hba.conf entry for host "10.0.0.100"' psql -w -h node1 -U session_manager`,
+	"check_traffic",
+}
+
+var repeatRun = []string{
+	"changes_nothing cluster",
+	"changes_nothing cluster ARGS='--check --diff'",
+
+	// The traffic needs its key, so the playbook gets another home.
+	"mkdir ~/other",
+	"(HOME=~/other; refuses secrets; [ ! -e ~/cluster/admin_key ])",
+	"check_traffic",
+}
+
+var addNode = []string{
+	"power on 10.0.0.4",
+	`sed -i '/^    node3:/a\    node4: {address: 10.0.0.4}' cluster.yml`,
+	"cluster",
+	`await all_nodes_run "$PROGRAMS"`,
+	`not ssh -n root@node4 "pgrep -x 'etcd|postgres|patroni|haproxy'"`,
+	"await prints '^node4 +ready +true +[^ ]+ +[0-9]+ +[1-9]' status", // it owns accounts
+	"check_traffic",
+}
+
+var upgradeNodes = []string{
+	"processes etcd patroni >~/before",
+	`cluster PROGRAMS="$MACHINES/programs"`,
+	`await all_nodes_run "$MACHINES/programs"`,
+	`not all_nodes_run "$PROGRAMS"`,
+	"processes etcd patroni | diff ~/before -",
+	"check_traffic",
+}
+
+var applyBadSetting = []string{
+	"processes >~/before",
+	"settings 'send-pace: soon'",
+	`for run in first second; do
+		not cluster
+		grep send-pace ~/output
+		[ "$(processes | grep -cvxFf ~/before)" -le 1 ]
+		[ "$(for n in $(running); do ssh -n root@$n grep send-pace /etc/session-manager.yaml; done | grep -c soon)" -le 1 ]
+	done`,
+	"check_traffic",
+
+	"settings 'send-pace: 20ms'",
+	"cluster",
+	`await all_nodes_run "$PROGRAMS"`,
+	"for n in $(running); do ssh -n root@$n grep send-pace.*20ms /run/credentials/session-manager.service/config; done",
+	"check_traffic",
+}
+
+var replacePrimary = []string{
+	awaitRedundancy,
+	"lost=$(primary)",
+	"ssh -n root@$lost grep send-pace /etc/session-manager.yaml >~/before",
+	"sha256sum ~/cluster/*_ca ~/cluster/*_password ~/cluster/admin_key ~/cluster/store_key >~/secrets",
+	"[ $lost != node2 ] || point whatsapp.example 10.0.0.3",
+	`destroy "$(address $lost)"`,
+	"check_traffic",
+
+	"power on 10.0.0.5; point $lost 10.0.0.5",
+	`sed -i "s/^    $lost:.*/    $lost: {address: 10.0.0.5}/" cluster.yml`,
+	"refuses REPLACE=",
+	"cluster REPLACE=$lost",
+	`await all_nodes_run "$PROGRAMS"`,
+	awaitRedundancy,
+	`for n in node1 node2 node3; do
+		serves $n ~/tls/site.pem
+		ssh -n root@$n grep send-pace /etc/session-manager.yaml | diff ~/before -
+	done`,
+	"sha256sum -c ~/secrets",
+	"check_traffic",
+}
+
+// followManual returns the manual's other procedures. Their examples have three machines, with node1 as the primary.
+func followManual(t *testing.T) []string {
+	switchOver := commands(t, "postgres.md", "Switch over") + "await prints ^node1 primary; await has_standbys"
+	return []string{
+		"if running | grep -x 10.0.0.4; then ssh -n root@node4 systemctl stop session-manager; fi",
+		"await has_standbys",
+		`if [ "$(primary)" != node1 ]; then`, switchOver, "fi",
+		"prints 'Patroni manages Postgres on node3' ssh root@node3 sh -s standby <deploy/postgres.sh",
+
+		`power off "$(address node1)"`,
+		"send_text failover",
+		`power on "$(address node1)"`,
+		"await logged node1 patroni pg_rewind.exit.code=0",
+		awaitRedundancy,
+		switchOver,
+		"check_traffic",
 
 		commands(t, "cluster-backups.md", "Make a dump", "Replace etcd under Patroni"),
-		sendText("new-etcd"),
+		"send_text new-etcd",
+		"check_traffic",
+
+		"stop_traffic", // a restore loses the messages since the dump
 		commands(t, "cluster-backups.md", "Restore a dump"),
-		awaitHold,
+		"await is_on_hold",
 		commands(t, "cluster-backups.md", "End the hold"),
-		sendText("restore"),
-		awaitStandbys,
+		"send_text restore",
+		"await has_standbys",
 
 		// HAProxy, nodes and standbys reject a certificate from another CA.
 		"ssh -n root@node3 'tee /etc/haproxy/node_ca /etc/session-manager/postgres_ca ~postgres/.postgresql/root.crt </etc/etcd/etcd_ca'",
-		"for service in haproxy session-manager patroni; do ssh -n root@node3 systemctl restart $service; done",
-		refused("curl -sf --cacert ~/cluster/site_cert https://node3/livez"),
-		"until ssh -n root@node3 grep unknown.authority /var/log/services/session-manager; do sleep 1; done",
-		"until ssh -n root@node3 grep certificate.verify.failed /var/log/services/patroni; do sleep 1; done",
-	)
-
-	expectOutput(t, out,
-		`{"health":"true"`,
-		`(?m)^node3 +ready +true .* etcd +\S+$`,
-		"Account 51 is READY",
-		`no pg_hba.conf entry for host "10.0.0.100"`,
-		"Patroni manages Postgres on node3",
-		`shown: .*"hola".*"failover".*"switchover".*"new-etcd".*"restore"`,
-	)
-}
-
-// A cluster that postgres.sh has set up must keep its linked account through a manual promotion and the adoption of Patroni.
-func TestClusterAdoptsPatroni(t *testing.T) {
-	out := runOnMachines(t,
-		commands(t, "cluster.md", "1.", "2.", "3."),
-		"rm ~/cluster/patroni_* ~/cluster/rewind_password", // release 0.4 didn't generate them
-		commands(t, "postgres.md", "Without Patroni"),
-		commands(t, "cluster.md", "5.", "6.", "7."),
-
-		// The page promotes node2, so node3 must not be ahead of it.
-		"ssh -n root@node3 systemctl stop postgresql",
-		sendText("one-standby"),
-		"power off 10.0.0.1",
-		"ssh -n root@node3 systemctl start postgresql",
-		commands(t, "postgres.md", "Promote a standby"),
-		sendText("promotion"),
-		"power on 10.0.0.1",
-		"until ssh root@node1 sh -s status < deploy/postgres.sh; do sleep 1; done",
-		commands(t, "postgres.md", "Rejoin the former primary"),
-
-		commands(t, "cluster-backups.md", "Make a dump"),
-		commands(t, "postgres.md", "Prepare the machines"),
-		refused("ssh -n root@node2 /etc/patroni/setup.sh clone"),
-		refused("ssh -n root@node3 /etc/patroni/setup.sh adopt"),
-		commands(t, "postgres.md", "Hand Postgres over"),
-		sendText("adoption"),
-
-		commands(t, "postgres.md", "Switch over"),
-		awaitSwitchover,
-		sendText("switchover"),
-		awaitStandbys,
-	)
-
-	expectOutput(t, out,
-		"node1: primary, standbys: node2, node3\n",
-		"node2 is the primary\n",
-		"node1: primary, standbys: none\n",
-		"node2: primary, standbys: node1, node3\n",
-		"Postgres on node2 has data",
-		"set up the primary first",
-		`shown: .*"hola".*"promotion".*"adoption".*"switchover"`,
-	)
-}
-
-const (
-	awaitStandbys   = `until [ "$(ssh -n root@node2 patronictl list | grep -c 'Quorum Standby | streaming')" = 2 ]; do sleep 1; done`
-	awaitSwitchover = `until ssh -n root@node2 patronictl list | grep 'node1 | Leader'; do sleep 1; done`
-	awaitHold       = `until curl -s --cacert ~/cluster/site_cert -H "X-API-Key: $SESSION_MANAGER_API_KEY" https://node2/sessions |
-	grep ON_HOLD; do sleep 1; done`
-)
-
-// sendText returns a command that retries a message until account 51 has sent it, and waits until the recipient has decrypted it.
-func sendText(text string) string {
-	return fmt.Sprintf(`until curl -sf -m 5 --cacert ~/cluster/site_cert -H "X-API-Key: $SESSION_MANAGER_API_KEY" -H 'X-Cliente-Id: 51' \
-	-H 'Idempotency-Key: %[1]s' https://node2/send -d '{"to":"5491100000001","message":"%[1]s"}'; do sleep 1; done
-until curl -s http://10.0.0.100:4000/phones/5491100000001/inbox | grep -q '"%[1]s"'; do sleep 1; done`, text)
-}
-
-// refused returns a command that fails the test if the given command succeeds.
-func refused(command string) string {
-	return "if " + command + "; then exit 1; fi"
-}
-
-// runOnMachines runs shell commands unmodified and returns their output. The machines are Linux namespaces, with fake ssh, scp, sudo and
-// systemctl (testdata/machines). They have no internet access, and find the host's packages and Patroni already installed.
-func runOnMachines(t *testing.T, script ...string) []byte {
-	t.Helper()
-	testbin.Slow(t)
-	testbin.RequireRoot(t)
-	testbin.Require(t, "curl", "curl")
-	testbin.Require(t, "/opt/patroni/bin/patroni", "patroni")
-	testbin.DependOn(t, ".")
-
-	dir := t.TempDir()
-	write(t, dir+"/page", strings.Join(script, "\n"))
-	here, err := filepath.Abs(".")
-	must(t, err)
-
-	ctx, cancel := context.WithTimeout(t.Context(), 22*time.Minute) // run.sh gives up earlier, and prints the machines' logs
-	defer cancel()
-	command := exec.CommandContext(ctx, "unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
-		"testdata/machines/run.sh", dir, built.Dir(t), here)
-	command.SysProcAttr = platform.EndWithParent(syscall.SIGKILL)
-	out, err := command.CombinedOutput()
-	t.Logf("%s", out)
-	must(t, err)
-	return out
-}
-
-func expectOutput(t *testing.T, out []byte, patterns ...string) {
-	t.Helper()
-	for _, pattern := range patterns {
-		if !regexp.MustCompile(pattern).Match(out) {
-			t.Errorf("output does not match %s", pattern)
-		}
+		"ssh -n root@node3 'systemctl restart haproxy; systemctl restart --no-block session-manager patroni'",
+		"not via node3 curl -sf $site/livez",
+		"await logged node3 session-manager unknown.authority",
+		"await logged node3 patroni certificate.verify.failed",
 	}
-}
-
-// commands returns the shell code in the sections of a page whose headings start with the given texts, without their subsections.
-func commands(t *testing.T, page string, headings ...string) string {
-	t.Helper()
-	var all []string
-	for _, heading := range headings {
-		_, rest, _ := strings.Cut(read(t, "docs/"+page), "## "+heading)
-		section, _, _ := strings.Cut(rest, "\n##")
-		blocks := shellBlocks(section)
-		if len(blocks) == 0 {
-			t.Fatalf("%s has no commands under %q", page, heading)
-		}
-		all = append(all, blocks...)
-	}
-	return strings.Join(all, "\n")
-}
-
-// shellBlocks returns the shell code blocks of a Markdown page.
-func shellBlocks(page string) (blocks []string) {
-	for _, m := range regexp.MustCompile("(?s)\n```sh\n(.*?)```\n").FindAllStringSubmatch(page, -1) {
-		blocks = append(blocks, m[1])
-	}
-	return blocks
 }

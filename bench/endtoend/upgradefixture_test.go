@@ -1,13 +1,9 @@
 package endtoend_test
 
 import (
-	"crypto/rand"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
-	"sync"
 	"testing"
 
 	"golang.org/x/sync/errgroup"
@@ -30,52 +26,7 @@ const (
 // currentProgram returns the path of this source tree's session-manager.
 func currentProgram(t *testing.T) string { return filepath.Join(built.Dir(t), "session-manager") }
 
-// buildingRelease is held during a build, so that each release is built once.
-var buildingRelease sync.Mutex
-
-// buildRelease builds session-manager at a commit of the git history and returns the path of the program. Without that commit, as in a
-// source archive, it fails the test. A build takes minutes, so the program stays in bin/old-releases for later runs.
-func buildRelease(t *testing.T, commit string) string {
-	t.Helper()
-	buildingRelease.Lock()
-	defer buildingRelease.Unlock()
-
-	program, err := filepath.Abs("../../bin/old-releases/session-manager-" + commit)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := os.Stat(program); err == nil {
-		return program
-	}
-
-	dir := t.TempDir()
-	archive := filepath.Join(dir, "source.tar")
-	git := exec.Command("git", "-C", "../..", "archive", "--output", archive, commit, "cmd", "node", "ring", "router", "go.mod", "go.sum")
-	if out, err := git.CombinedOutput(); err != nil {
-		t.Fatalf("building commit %s needs a clone with the full git history: %v: %s", commit, err, out)
-	}
-	if out, err := exec.Command("tar", "-xf", archive, "-C", dir).CombinedOutput(); err != nil {
-		t.Fatalf("unpacking %s: %v\n%s", commit, err, out)
-	}
-
-	unfinished := program + "." + rand.Text() // so that another run never finds half of a program
-	var out []byte
-	for range 3 { // the build may have to download modules that this release doesn't use
-		build := testbin.Go("build", "-o", unfinished, "./cmd/session-manager")
-		build.Dir = dir
-		if out, err = build.CombinedOutput(); err == nil {
-			break
-		}
-	}
-	if err != nil {
-		t.Fatalf("building %s: %v\n%s", commit, err, out)
-	}
-
-	if err := os.Rename(unfinished, program); err != nil {
-		t.Fatal(err)
-	}
-	return program
-}
+var buildRelease = testbin.BuildRelease
 
 // switchProgram stops a node, and starts it again with another program.
 func (f *fixture) switchProgram(n *cluster.Node, program string) {

@@ -32,17 +32,26 @@ func dependOn(root string) error {
 	})
 }
 
-// dependOnSources visits everything that the programs are built from.
-func dependOnSources() error {
+// moduleRoot returns the directory of go.mod.
+func moduleRoot() (string, error) {
 	top, err := filepath.Abs(".")
 	if err != nil {
-		return err
+		return "", err
 	}
 	for top != "/" {
 		if _, err := os.Stat(filepath.Join(top, "go.mod")); err == nil {
 			break
 		}
 		top = filepath.Dir(top)
+	}
+	return top, nil
+}
+
+// dependOnSources visits everything that the programs are built from.
+func dependOnSources() error {
+	top, err := moduleRoot()
+	if err != nil {
+		return err
 	}
 
 	for _, name := range []string{"go.mod", "bench", "cmd", "deploy/docs", "node", "ring", "router"} {
