@@ -21,7 +21,7 @@ serves() { [ "$(served_certificate "$1")" = "$(openssl x509 -noout -fingerprint 
 # processes [UNIT...] prints a line for each machine, which changes when one of these services restarts. The default is all of ours.
 processes() {
     for machine in $(running); do
-        echo "$machine $(ssh -n "root@$machine" systemctl show --value -p InvocationID "${*:-session-manager etcd patroni haproxy}" | xargs)"
+        echo "$machine $(ssh -n "root@$machine" systemctl show -P InvocationID "${*:-session-manager etcd patroni haproxy}" | xargs)"
     done
 }
 
