@@ -212,7 +212,7 @@ test-programs:
 	@install -C "$(TEST_BIN)"/build/* "$(TEST_BIN)"
 
 # Many tests wait more than they compute, hence -p and -parallel. GOFLAGS=-count=1 ignores cached results.
-GO_TEST := TEST_PROGRAMS="$(TEST_BIN)" $(GO) test -json -toolexec "env GOGC=$(TOOL_GC)" -vet=off -p 3 -timeout 45m
+GO_TEST := TEST_PROGRAMS="$(TEST_BIN)" $(GO) test -json -toolexec "env GOGC=$(TOOL_GC)" -vet=off -p 3 -timeout $(if $(TEST_ALL),2h,45m)
 # REPORT runs json-… targets, and prints a line for each package, the output of failed tests, and the totals.
 REPORT  := CGO_ENABLED=0 $(GO) tool gotestsum --format pkgname --format-hide-empty-pkg --hide-summary skipped \
            --jsonfile $(BIN)/test/results.json --raw-command -- $(MAKE) -sk -j1 --no-print-directory

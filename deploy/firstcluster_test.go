@@ -131,11 +131,10 @@ var replacePrimary = []string{
 	"check_traffic",
 }
 
-// followManual returns the manual's other procedures. Their examples have three machines, with node1 as the primary.
+// followManual returns the manual's other procedures. Their examples have node1 as the primary.
 func followManual(t *testing.T) []string {
 	switchOver := commands(t, "postgres.md", "Switch over") + "await prints ^node1 primary; await has_standbys"
 	return []string{
-		"if running | grep -x 10.0.0.4; then ssh -n root@node4 systemctl stop session-manager; fi",
 		"await has_standbys",
 		`if [ "$(primary)" != node1 ]; then`, switchOver, "fi",
 		"prints 'Patroni manages Postgres on node3' ssh root@node3 sh -s standby <deploy/postgres.sh",

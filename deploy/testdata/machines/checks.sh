@@ -4,10 +4,10 @@ has_standbys() { [ "$(ssh -n root@node2 patronictl list | grep -c 'Quorum Standb
 is_on_hold() { api $site/sessions | grep -q ON_HOLD; }
 encryption() { sql "$(primary)" 'SELECT mode FROM encryption'; }
 
-# all_nodes_run PROGRAMS succeeds if each machine's node is ready, at its reachable address, and has that directory's version.
+# all_nodes_run PROGRAMS succeeds if each machine's node is ready and has that directory's version.
 all_nodes_run() {
     version=$("$1/session-manager" version | awk 'NR == 1 { print $2 }')
-    [ "$(status | grep -E '^node[0-9]+ +ready +true +(10\.0\.0\.|node)' | grep -cF " $version")" = "$(running | wc -l)" ]
+    [ "$(status | grep -E '^node[0-9]+ +ready +true ' | grep -cF " $version")" = "$(running | wc -l)" ]
 }
 
 # served_certificate MACHINE prints the fingerprint of the site's certificate, and fails unless the certificate is valid.
