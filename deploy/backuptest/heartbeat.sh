@@ -32,6 +32,8 @@ want_health
 echo "-- the path is deleted"
 weed "fs.rm -rf /buckets/my-bucket/$part" >/dev/null 2>&1
 want_silence "can't be restored"
+sleep 15 # longer than the time between two listings of a good backup
+[ "$(heartbeats)" = "$before" ] || fail "the heartbeat returned without a listing"
 use_path "$part-2"
 manual "Turn backups on" 2
 want_health

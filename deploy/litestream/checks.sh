@@ -7,6 +7,7 @@ results=/data/.backup-checks # has a file for each result that outlasts a restar
 trial=/data/trial-restore.db
 socket=/dev/shm/litestream.sock
 check_seconds=${BACKUP_CHECK_SECONDS:-45} # the node expects a status every minute
+checks_per_listing=6 # listings cost money. A monitor that waits 5 minutes still reports a deleted backup within 10
 reported=
 
 # field NAME prints the values of a field in Litestream's indented JSON.
@@ -36,12 +37,15 @@ report() {
     write_status "$1" || true # on a full volume, the node sees the status grow old
 }
 
-# check_bucket succeeds if the bucket has an unbroken series of files up to the database's last commit, and otherwise prints why not.
+# check_bucket PASSED succeeds if the database's last commit is uploaded, and otherwise prints why not. PASSED counts the checks since the
+# start or the last failure. At multiples of checks_per_listing, the bucket must also list an unbroken series of files up to that commit.
 check_bucket() {
     if ! synced=$(briefly litestream sync -wait -json -socket $socket "$db"); then
         echo "the recent changes aren't in the bucket: $synced"
         return 1
     fi
+
+    [ $(($1 % checks_per_listing)) = 0 ] || return 0
 
     if ! plan=$(briefly litestream restore -dry-run -json -o $trial.plan "$db"); then
         echo "the backup can't be restored: $plan"
@@ -86,19 +90,23 @@ send_heartbeat() {
 keep_checking() {
     set +e
     restorer=
+    passed=0
     until [ -S $socket ]; do sleep 1; done
 
     while true; do
         sleep "$check_seconds" &
         timer=$!
 
-        if problem=$(check_bucket); then
+        if problem=$(check_bucket $passed); then
+            passed=$((passed + 1))
             date +%s >$results/good_at
             problem=$(cat $results/failure 2>/dev/null)
             if ! kill -0 "$restorer" 2>/dev/null; then
                 restore_and_pause &
                 restorer=$!
             fi
+        else
+            passed=0
         fi
 
         report "$problem"

@@ -5,6 +5,14 @@ logging:
 snapshot:
   interval: 24h
   retention: ${BACKUP_RETENTION}
+# Providers charge for listings, per 1,000 files. Each compaction into level 1 lists that level, which keeps its files for the whole
+# retention, so the cost grows with the square of their frequency. That interval is also the precision of "restore -timestamp".
+levels:
+  - interval: 2m
+  - interval: 10m
+  - interval: 1h
+l0-retention: 3m # plus up to one interval of level 1. Until then, the volume has staged copies of erased data
+l0-retention-check-interval: 1h # each compaction into level 1 does the same
 socket: # for checks.sh
   enabled: true
   path: /dev/shm/litestream.sock
