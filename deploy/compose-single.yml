@@ -14,27 +14,110 @@ services:
     ports: ["${PUBLIC_ADDRESS:-127.0.0.1:3001}:3001"]
     environment:
       SESSION_MANAGER_LISTEN: 0.0.0.0:3001
-      SESSION_MANAGER_NODE_NAME: node1 # the default, the container's host name, changes when the container is replaced
+      SESSION_MANAGER_NODE_NAME: ${SESSION_MANAGER_NODE_NAME:-node1} # the host name changes when the container is replaced
       # If the variable is empty, the first start writes a random key to the file.
-      SESSION_MANAGER_ADMIN_KEY: ${ADMIN_KEY:-}
-      SESSION_MANAGER_ADMIN_KEY_FILE: /data/admin_key
+      ADMIN_KEY: ${ADMIN_KEY:-}
+      SESSION_MANAGER_ADMIN_KEY_FILE: ${SESSION_MANAGER_ADMIN_KEY_FILE:-/data/admin_key}
       SESSION_MANAGER_API_KEY: ${ADMIN_KEY:-} # for commands in the container, such as status
-      SESSION_MANAGER_PUBLIC_URL: ${PUBLIC_URL:-}
-      SESSION_MANAGER_KEEP_ROLLBACK: ${KEEP_ROLLBACK:-false}
+      PUBLIC_URL: ${PUBLIC_URL:-}
+      KEEP_ROLLBACK: ${KEEP_ROLLBACK:-}
       MASTER_KEYS: ${MASTER_KEYS:-}
       DOMAIN: ${DOMAIN:-}
       COMPOSE_PROFILES: ${COMPOSE_PROFILES:-}
+      # Compose passes each of these only if .env sets it. With env_file, the node would get the backup's secrets too.
+      <<:
+        # generated: settings
+        GOGC:
+        GOMEMLIMIT:
+        SESSION_MANAGER_ACCESS_LOG:
+        SESSION_MANAGER_ACCOUNT_STORAGE:
+        SESSION_MANAGER_ADMIN_KEY:
+        SESSION_MANAGER_ALLOWED_HOST:
+        SESSION_MANAGER_API_KEYS_FILE:
+        SESSION_MANAGER_CLUSTER_SECRET_FILE:
+        SESSION_MANAGER_CLUSTER_SECRET_SECOND_FILE:
+        SESSION_MANAGER_CORS_ORIGIN:
+        SESSION_MANAGER_DEFAULT_CLIENTE:
+        SESSION_MANAGER_DEVICE_NAME:
+        SESSION_MANAGER_DRAIN_GRACE:
+        SESSION_MANAGER_DRAIN_TIMEOUT:
+        SESSION_MANAGER_ETCD_CA_FILE:
+        SESSION_MANAGER_ETCD_CERT_FILE:
+        SESSION_MANAGER_ETCD_KEY_FILE:
+        SESSION_MANAGER_ETCD_PASSWORD_FILE:
+        SESSION_MANAGER_ETCD_PREFIX:
+        SESSION_MANAGER_ETCD_USER:
+        SESSION_MANAGER_EVENTS_RETENTION:
+        SESSION_MANAGER_FFMPEG:
+        SESSION_MANAGER_FILES_ALLOW_PRIVATE:
+        SESSION_MANAGER_GOSSIP_ADVERTISE:
+        SESSION_MANAGER_GOSSIP_LISTEN:
+        SESSION_MANAGER_IDEMPOTENCY_RETENTION:
+        SESSION_MANAGER_IDLE_TIMEOUT:
+        SESSION_MANAGER_INSECURE:
+        SESSION_MANAGER_KEEP_ROLLBACK:
+        SESSION_MANAGER_LEASE_TTL:
+        SESSION_MANAGER_LOG_FORMAT:
+        SESSION_MANAGER_LOG_LEVEL:
+        SESSION_MANAGER_MAX_CONNECTIONS:
+        SESSION_MANAGER_MAX_CONNECTIONS_PER_SOURCE:
+        SESSION_MANAGER_MAX_SESSIONS:
+        SESSION_MANAGER_MAX_UNPAIRED:
+        SESSION_MANAGER_MCP_OAUTH:
+        SESSION_MANAGER_MCP_OAUTH_REDIRECT:
+        SESSION_MANAGER_MEDIA_CACHE:
+        SESSION_MANAGER_MEDIA_DIR:
+        SESSION_MANAGER_MEDIA_MAX:
+        SESSION_MANAGER_MEDIA_SPACE:
+        SESSION_MANAGER_PEER_ADVERTISE:
+        SESSION_MANAGER_PEER_LISTEN:
+        SESSION_MANAGER_PEER_TLS:
+        SESSION_MANAGER_PEER_TLS_CA_FILE:
+        SESSION_MANAGER_PEER_TLS_CERT_FILE:
+        SESSION_MANAGER_PEER_TLS_KEY_FILE:
+        SESSION_MANAGER_PPROF_LISTEN:
+        SESSION_MANAGER_PROXY:
+        SESSION_MANAGER_PROXY_ALLOW_PRIVATE:
+        SESSION_MANAGER_PUBLIC_URL:
+        SESSION_MANAGER_RATE_LIMIT:
+        SESSION_MANAGER_REBALANCE_RATE:
+        SESSION_MANAGER_SEND_PACE:
+        SESSION_MANAGER_START_RATE:
+        SESSION_MANAGER_STORE_CONNECTIONS:
+        SESSION_MANAGER_STORE_KEY_FILE:
+        SESSION_MANAGER_STORE_PASSWORD_FILE:
+        SESSION_MANAGER_TLS_CERT_FILE:
+        SESSION_MANAGER_TLS_KEY_FILE:
+        SESSION_MANAGER_TRANSCRIBE_KEY_FILE:
+        SESSION_MANAGER_TRANSCRIBE_MINUTES:
+        SESSION_MANAGER_TRANSCRIBE_MODEL:
+        SESSION_MANAGER_TRANSCRIBE_URL:
+        SESSION_MANAGER_TRUSTED_LISTEN:
+        SESSION_MANAGER_TRUSTED_PROXY:
+        SESSION_MANAGER_WEBHOOK_ALLOW_PRIVATE:
+        SESSION_MANAGER_WEBHOOK_DEFER:
+        SESSION_MANAGER_WEBHOOK_MAX_AGE:
+        SESSION_MANAGER_WEBHOOK_PROBE:
+        SESSION_MANAGER_WEBHOOK_RETRY:
+        SESSION_MANAGER_WEBHOOK_TIMEOUT:
+        SESSION_MANAGER_WHATSAPP_ENDPOINT:
+        SESSION_MANAGER_WHATSAPP_ROOT_KEY:
+        SESSION_MANAGER_WHATSAPP_VERSION:
+        # end: settings
     # The node reads master keys only from a file, which stays in memory here. Docker chooses Caddy's address from the private networks.
     entrypoint:
       - /bin/sh
       - -ec
       - |
         chmod o= /data 2>/dev/null || true # a new volume is readable by everyone, which the node warns about
+        [ -z "$$ADMIN_KEY" ] || export SESSION_MANAGER_ADMIN_KEY="$$ADMIN_KEY"
+        [ -z "$$PUBLIC_URL" ] || export SESSION_MANAGER_PUBLIC_URL="$$PUBLIC_URL"
+        [ -z "$$KEEP_ROLLBACK" ] || export SESSION_MANAGER_KEEP_ROLLBACK="$$KEEP_ROLLBACK"
         if [ -n "$$MASTER_KEYS" ]; then
           export SESSION_MANAGER_STORE_KEY_FILE=/keys/master
           (umask 077 && echo "$$MASTER_KEYS" | tr ':,' ' \n' >/keys/master)
         fi
-        case ,$$COMPOSE_PROFILES, in *,https,*)
+        case ,$$(echo "$$COMPOSE_PROFILES" | tr -d '[:space:]'), in *,https,* | *,'*',*)
           export SESSION_MANAGER_PUBLIC_URL="$${SESSION_MANAGER_PUBLIC_URL:-https://$${DOMAIN:?the profile https needs it}}"
           export SESSION_MANAGER_TRUSTED_PROXY="$${SESSION_MANAGER_TRUSTED_PROXY:-10.0.0.0/8,172.16.0.0/12,192.168.0.0/16}"
         esac
@@ -55,7 +138,7 @@ services:
 
   # HTTPS for DOMAIN, with COMPOSE_PROFILES=https.
   caddy:
-    profiles: [https]
+    profiles: [https, " https"] # older versions of Compose keep the space in "backup, https"
     image: session-manager-caddy:local
     build: ${CLONE_ROOT:-..}/deploy/caddy
     restart: unless-stopped
@@ -72,7 +155,7 @@ services:
 
   # Continuous backups to S3, with COMPOSE_PROFILES=backup. See docs/backups.md.
   backup:
-    profiles: [backup]
+    profiles: [backup, " backup"]
     image: session-manager-backup:local
     build: ${CLONE_ROOT:-..}/deploy/litestream
     restart: unless-stopped

@@ -93,6 +93,13 @@ want_delivery() {
     await "the message $1" has_arrived "$1"
 }
 
+# want_settings checks that the node has its setting from .env, but not the bucket's key.
+want_settings() {
+    api /sessions -o /dev/null || fail "listing the accounts failed"
+    await "the access log" has_logged session-manager /sessions
+    ! docker inspect "$(container session-manager session-manager)" | grep WRITE_ || fail "the node has the bucket's key"
+}
+
 echo "-- a bucket and the emulator"
 docker network create --internal "$PROJECT" >/dev/null
 cat >s3.json <<END
@@ -112,10 +119,13 @@ for number in $account $contact; do emulator /phones -o /dev/null -d "{\"number\
 echo "-- set up the server"
 block server "Set it up" 1 |
     sed "s#gateway.example.com#$domain#; s#https://s3.example.com#http://s3:8333#; s#https://monitor.*#http://s3:8333/status#" >deploy/.env
+sed -i 's/^COMPOSE_PROFILES=.*/COMPOSE_PROFILES=backup, https/' deploy/.env
+printf '%s\n' SESSION_MANAGER_ACCESS_LOG=true PORT=80 SESSION_MANAGER_URL=http://127.0.0.1:1 SESSION_MANAGER_API_KEY=other >>deploy/.env
 manual server "Set it up" 2
 key=$(sed -n 's/^ADMIN_KEY=//p' deploy/.env)
 use_https
 [ "$(request -w '%{redirect_url}' "http://$domain/")" = "$url/" ] || fail "HTTP doesn't redirect to HTTPS"
+want_settings
 
 echo "-- the linking URL"
 link=$(api /session/link -H "Origin: $url" -d '{}' | jq -r .url)
@@ -201,6 +211,7 @@ manual backups Recover 1
 manual backups Recover 2
 use_https
 want_delivery "after the recovery"
+want_settings
 
 echo "-- start from an existing container"
 project session-manager down -v
@@ -211,7 +222,7 @@ await "the plain container" api /readyz -o /dev/null
 link_account
 volume_has plain xyzzy || fail "an unencrypted database doesn't show the webhook's URL"
 
-sed -i 's/,backup$//; /^MASTER_KEYS=/d' deploy/.env
+sed -i 's/=backup, /=/; /^MASTER_KEYS=/d' deploy/.env
 manual server "Start from an existing container" 1
 manual server "Set it up" 2
 use_https
