@@ -124,6 +124,19 @@ class EmptyMachines(Simulation):
         self.write("node1", "/etc/haproxy/site.pem", "renewed by hand")
         self.refuses("node1: /etc/haproxy/site.pem differs")
 
+    def test_managed_password_can_be_corrected_until_it_has_worked(self):
+        self.vars["postgres"] = {"url": "postgres://app@db/wa", "password_file": "password", "ca_file": "ca"}
+        (self.dir / "ca").write_text("CA")
+        (self.dir / "password").write_text("wrong")
+        self.install("node1", self.plan()["machines"]["node1"])
+
+        (self.dir / "password").write_text("right")
+        self.apply()
+        self.assertEqual(self.apply(), {})
+
+        (self.dir / "password").write_text("another")
+        self.refuses("ROTATE=postgres_password")
+
     def test_interrupted_creation_continues(self):
         self.install("node1", self.plan()["machines"]["node1"])
 

@@ -38,7 +38,7 @@ class Kind(Enum):
 
     SECRET = auto()  # the run stops
     CONFIG = auto()  # it is replaced, unless a manual edit would be lost
-    PROGRAM = auto()  # it is replaced
+    LATEST = auto()  # it is replaced
     INITIAL = auto()  # it stays
 
 
@@ -102,7 +102,7 @@ def node(cluster: Cluster, name: str, survey: Survey) -> Iterable[File]:
             yield File(path, cluster.postgres.ca, Kind.CONFIG, service)
         elif cluster.postgres and file == "postgres_password":
             # A password that has never worked may be corrected.
-            yield File(path, cluster.postgres.password, Kind.SECRET if survey.member else Kind.CONFIG, service)
+            yield File(path, cluster.postgres.password, Kind.SECRET if survey.member else Kind.LATEST, service)
         elif name not in CORE and file in ("node_cert", "node_key"):
             # Another copy of the secrets may predate this machine, and then has another, equally valid certificate for it.
             yield File(path, secret(cluster, file.replace("node", name)), Kind.INITIAL, service)
@@ -111,7 +111,7 @@ def node(cluster: Cluster, name: str, survey: Survey) -> Iterable[File]:
 
     text = "# make cluster writes this file. Change the inventory instead.\n" + yaml.safe_dump(settings)
     binary = program(cluster.request.programs, "session-manager", survey.processor)
-    yield File("/usr/local/bin/session-manager", binary, Kind.PROGRAM, service, "0755")
+    yield File("/usr/local/bin/session-manager", binary, Kind.LATEST, service, "0755")
     yield File("/etc/systemd/system/session-manager.service", shipped("session-manager.service"), Kind.CONFIG, service, "0644")
     yield File(NODE_CONFIG, text.encode(), Kind.CONFIG, service)
 
@@ -123,7 +123,7 @@ def etcd(cluster: Cluster, survey: Survey) -> Iterable[File]:
 
     # An older etcd may be unable to read the data, so a rollback of the node leaves etcd alone.
     newer = built is not None and [int(part) for part in built.groups()] > installed
-    yield File("/usr/local/bin/etcd", binary, Kind.PROGRAM if newer else Kind.INITIAL, "etcd", "0755")
+    yield File("/usr/local/bin/etcd", binary, Kind.LATEST if newer else Kind.INITIAL, "etcd", "0755")
     yield File("/etc/systemd/system/etcd.service", shipped("etcd.service"), Kind.INITIAL, "etcd", "0644")
     for file in ("etcd_ca", "etcd_cert", "etcd_key"):
         yield File(f"/etc/etcd/{file}", secret(cluster, file), Kind.SECRET, "etcd")
@@ -133,7 +133,7 @@ def haproxy(cluster: Cluster) -> Iterable[File]:
     if cluster.acme_server:
         # HAProxy needs some certificate to start, and certbot needs HAProxy.
         yield File("/etc/haproxy/site.pem", secret(cluster, "node_cert") + secret(cluster, "node_key"), Kind.INITIAL, "haproxy")
-        yield File("/etc/haproxy/renewed.sh", shipped("ansible/files/renewed.sh"), Kind.PROGRAM, mode="0755")
+        yield File("/etc/haproxy/renewed.sh", shipped("ansible/files/renewed.sh"), Kind.LATEST, mode="0755")
     else:
         yield File("/etc/haproxy/site.pem", cluster.site_pem, Kind.CONFIG, "haproxy")
 
@@ -159,7 +159,7 @@ def postgres(cluster: Cluster) -> Iterable[File]:
 
 def backups(cluster: Cluster) -> Iterable[File]:
     for file in ("setup.sh", "backup.sh", "database-backup.service"):
-        yield for_postgres(f"/etc/pgbackrest/{file}", shipped(f"pgbackrest/{file}"), Kind.PROGRAM, "backups")
+        yield for_postgres(f"/etc/pgbackrest/{file}", shipped(f"pgbackrest/{file}"), Kind.LATEST, "backups")
 
     general, bucket = configs.pgbackrest(cluster)
     heartbeat = cluster.backup.get("heartbeat_url") or ""
