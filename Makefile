@@ -71,6 +71,8 @@ REQUEST  = {"request": {"tool": "$(abspath $(or $(PROGRAMS),$(BIN)))/session-man
 cluster check-ansible: export PYTHONWARNINGS = ignore:DSA is deprecated
 cluster: ansible
 	@test -f "$(INVENTORY)" || { echo "Copy deploy/ansible/cluster.example.yml to cluster.yml, and pass INVENTORY=cluster.yml."; exit 2; }
+	@# Ansible doesn't name the line of a syntax error.
+	@"$(ANSIBLE)/bin/python" -c 'import sys, yaml; sys.tracebacklimit = 0; yaml.compose(open(sys.argv[1], "rb"))' "$(INVENTORY)"
 ifndef PROGRAMS
 	@echo "Building the programs. The first build takes some minutes."
 	@$(MAKE) -s $(BIN)/session-manager

@@ -56,7 +56,8 @@ for machine; do certificate node "$machine" serverAuth "DNS:$machine"; done
 cd "$dir"
 chmod 0444 etcd_ca etcd_cert etcd_key etcd_client_cert etcd_client_key peer_ca peer_cert peer_key
 cd - >/dev/null
-chmod 0444 "$dir/cluster" "$dir/postgres_password" "$dir/pgpass" "$dir/api_keys"
+chmod 0444 "$dir/cluster" "$dir/postgres_password" "$dir/pgpass"
+chmod 0644 "$dir/api_keys"
 # In a container this script runs as root, so give the files to the owner of the repository.
 [ "$(id -u)" != 0 ] || chown -R --reference="$(dirname "$0")" "$dir"
 echo "Secrets are in $dir. The operator's API key is in $dir/admin_key."

@@ -5,6 +5,7 @@ the time on the gossip port. In the step "connect", a machine tries the ports of
 steps return "problems".
 """
 
+import contextlib
 import os
 import signal
 import socket
@@ -52,7 +53,8 @@ def listen(machine: Machine) -> tuple[int, list[str]]:
     signal.alarm(LIFETIME)
     while True:
         _, sender = clock.recvfrom(1)
-        clock.sendto(str(time.time()).encode(), sender)
+        with contextlib.suppress(OSError):  # a firewall forbids the response, which the sender reports
+            clock.sendto(str(time.time()).encode(), sender)
 
 
 def check_port(name: str, machine: Machine, port: int) -> str:

@@ -36,7 +36,8 @@ def make(cluster: Cluster, surveys: dict[str, Survey], work_dir: Path, dry_run: 
     wanted = {name: files.of(cluster, name, surveys[name]) for name in surveys}
     refuse_if_any(by_problem({name: conflicts.check_files(cluster, surveys[name], wanted[name]) for name in surveys}))
     for config in (file for name in surveys for file in wanted[name] if file.path == files.NODE_CONFIG):
-        secrets.run(cluster.request.tool, "version", "--config", save(config, work_dir))  # rejects unknown flags
+        failure = "The node rejects the inventory's settings. router/docs/flags.md lists its flags."
+        secrets.run(failure, cluster.request.tool, "version", "--config", save(config, work_dir))
 
     # Machines that aren't healthy go first, so that a run never takes down a second one.
     healthy = [name for name in surveys if is_healthy(cluster, name, surveys[name])]

@@ -15,10 +15,10 @@ GENERATED = [
 ]
 
 
-def run(*command: str | Path) -> None:
+def run(failure: str, *command: str | Path) -> None:
     result = subprocess.run(command, capture_output=True, text=True, check=False)
     if result.returncode != 0:
-        raise Refusal(result.stderr.strip() or f"{command[0]} failed.")
+        raise Refusal(f"{failure}\n{result.stderr.strip()}")
 
 
 def check(cluster: Cluster, surveys: dict[str, Survey]) -> Iterable[str]:
@@ -52,9 +52,9 @@ def generate(cluster: Cluster, stages: dict[str, Stage]) -> None:
     directory = cluster.secrets_dir
     tool = cluster.request.tool
     others = [name for name in stages if name not in CORE]
-    run(DEPLOY / "secrets.sh", tool, directory, ",".join("DNS:" + name for name in CORE), *others)
+    run("Generating the secrets failed.", DEPLOY / "secrets.sh", tool, directory, ",".join("DNS:" + name for name in CORE), *others)
     refuse_if_any(f"{directory} lacks {name}." for name in GENERATED if not (directory / name).exists())
 
     # Nodes get the key if it exists. They encrypt a new database with it, and an existing one only after the encrypt command.
     if (stages["node1"] == Stage.CREATING or cluster.request.encrypt) and not (directory / "store_key").exists():
-        run(tool, "store-key", "new", "--file", directory / "store_key")
+        run("Generating store_key failed.", tool, "store-key", "new", "--file", directory / "store_key")

@@ -57,6 +57,7 @@
       when: listening.pid != 0
       check_mode: false
       changed_when: false
+      failed_when: false
 
     - name: Stop without changing anything
       ansible.builtin.fail:
