@@ -31,7 +31,7 @@
   tags: database
   tasks:
     - name: Install the programs and secrets
-      ansible.builtin.import_tasks: tasks/install.yml
+      ansible.builtin.include_tasks: tasks/install.yml
       when: me.new and not ansible_check_mode
 
     - name: Name the machines
@@ -39,11 +39,11 @@
       when: me.rename
 
     - name: Start etcd
-      ansible.builtin.import_tasks: tasks/etcd.yml
+      ansible.builtin.include_tasks: tasks/etcd.yml
       when: me.new and me.core and not ansible_check_mode
 
     - name: Set up Postgres
-      ansible.builtin.import_tasks: tasks/postgres.yml
+      ansible.builtin.include_tasks: tasks/postgres.yml
       when: me.postgres and not (me.new and ansible_check_mode)
 
 - name: Update one machine at a time
@@ -52,7 +52,7 @@
   serial: 1
   tasks:
     - name: Update the machine
-      ansible.builtin.import_tasks: tasks/update.yml
+      ansible.builtin.include_tasks: tasks/update.yml
       when: me.has_work and not (me.new and ansible_check_mode)
 
 - name: Finish
@@ -60,5 +60,5 @@
   become: true
   tasks:
     - name: Finish the cluster
-      ansible.builtin.import_tasks: tasks/finish.yml
+      ansible.builtin.include_tasks: tasks/finish.yml
       when: not ansible_check_mode

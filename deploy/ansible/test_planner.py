@@ -221,6 +221,11 @@ class RunningCluster(Simulation):
         self.write("node1", "/etc/session-manager/cluster", "another")
         self.refuses("cluster differs", rotate="cluster")
 
+    def test_invalid_api_keys_reach_no_machine(self):
+        keys = self.secrets / "api_keys"
+        keys.write_text(keys.read_text() * 2)
+        self.refuses("Correct .*api_keys", rotate="api_keys")
+
     def test_database_and_backups_stay(self):
         self.refuses("never replaces a database", restore="latest")
         self.vars["backup"] = None

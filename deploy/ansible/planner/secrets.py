@@ -54,6 +54,7 @@ def generate(cluster: Cluster, stages: dict[str, Stage]) -> None:
     others = [name for name in stages if name not in CORE]
     run("Generating the secrets failed.", DEPLOY / "secrets.sh", tool, directory, ",".join("DNS:" + name for name in CORE), *others)
     refuse_if_any(f"{directory} lacks {name}." for name in GENERATED if not (directory / name).exists())
+    run(f"Correct {directory}/api_keys.", tool, "keys", "list", "--file", directory / "api_keys")
 
     # Nodes get the key if it exists. They encrypt a new database with it, and an existing one only after the encrypt command.
     if (stages["node1"] == Stage.CREATING or cluster.request.encrypt) and not (directory / "store_key").exists():

@@ -1,6 +1,6 @@
 # Applies the plan to one machine. The run continues with the next only if this one ends up healthy.
 - name: Install the changes
-  ansible.builtin.import_tasks: install.yml
+  ansible.builtin.include_tasks: install.yml
   when: not me.new
 
 - name: Restart etcd
