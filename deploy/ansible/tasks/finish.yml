@@ -23,9 +23,12 @@
   ansible.builtin.command: >-
     certbot certonly --non-interactive --agree-tos --no-eff-email --email {{ acme_email | quote }} --server {{ plan.acme_server | quote }}
     --cert-name session-manager --domain {{ domain }} --standalone --http-01-port 8402 --deploy-hook /etc/haproxy/renewed.sh
-    {{ '--keep-until-expiring' if found.acme_server == plan.acme_server else '--force-renewal' }}
-  throttle: 1
-  when: plan.acme_server != ''
+    {{ '--keep-until-expiring' if hostvars[item].found.acme_server == plan.acme_server else '--force-renewal' }}
+  delegate_to: "{{ item }}"
+  loop: "{{ ansible_play_hosts if plan.acme_server else [] }}"
+  loop_control:
+    break_when: certbot.rc != 0 # Let's Encrypt allows only a few failures per hour
+  run_once: true
   register: certbot
   changed_when: "'Successfully received certificate' in certbot.stdout"
   failed_when: false
@@ -38,7 +41,10 @@
 - name: Report a missing certificate
   ansible.builtin.fail:
     msg: |-
-      The cluster runs, but {{ inventory_hostname }} got no certificate. Point {{ domain }} at the machines, open port 80, and run again.
-      {{ certbot.stdout }}
-      {{ certbot.stderr }}
-  when: certbot.rc | default(0) != 0
+      The cluster runs, but {{ attempt.item }} got no certificate. Point {{ domain }} at the machines, open port 80, and run again.
+      {{ attempt.stdout | regex_replace('Hint: .*', '') | trim }}
+      {{ attempt.stderr }}
+  vars:
+    attempt: "{{ certbot.results | last }}"
+  run_once: true
+  when: plan.acme_server != '' and attempt.rc != 0
