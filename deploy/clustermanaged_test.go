@@ -12,6 +12,11 @@ func TestClusterWithManagedPostgresAndACME(t *testing.T) {
 		"set_variable acme_server https://acme.example:14000/dir",
 		"cp ~/database_password ~/tls/ca.pem .",
 		`set_variable postgres "{url: 'postgres://app@db.example:5432/whatsapp', password_file: database_password, ca_file: ca.pem}"`,
+
+		// While DNS is wrong, only the first machine asks for a certificate.
+		"point whatsapp.example 10.0.0.100",
+		"not cluster; grep 'node1 got no certificate' ~/output; not grep item=node2 ~/output",
+		"point whatsapp.example 10.0.0.2",
 		"cluster",
 		"link_account 51; send_text managed",
 		`export PGPASSWORD="$(cat database_password)"`,

@@ -1,6 +1,9 @@
 package deploy_test
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 // "make cluster" must take three empty machines through a cluster's life, without losing or doubling a message. A stage that is selected
 // with -run, such as TestFirstCluster/replace, gets a new cluster.
@@ -24,6 +27,7 @@ func TestFirstCluster(t *testing.T) {
 		{"upgrade", old, upgradeNodes},
 		{"setting", current, applyBadSetting},
 		{"replace", current, replacePrimary},
+		{"remove", current, removeNode},
 		{"manual", current, followManual(t)},
 	}
 
@@ -78,6 +82,18 @@ var addNode = []string{
 	`await all_nodes_run "$PROGRAMS"`,
 	`not ssh -n root@node4 "pgrep -x 'etcd|postgres|patroni|haproxy'"`,
 	"await prints '^node4 +ready +true +[^ ]+ +[0-9]+ +[1-9]' status", // it owns accounts
+	"check_traffic",
+}
+
+var removeNode = []string{
+	"if ! grep -q '^    node4:' cluster.yml; then", strings.Join(addNode, "\n"), "fi",
+	"sed -i '/^    node4:/d' cluster.yml",
+	"refuses 'node4 still runs'",
+	"ssh -n root@node4 systemctl disable --now session-manager",
+	"cluster",
+	"destroy 10.0.0.4",
+	`[ "$(status | grep -c ' 10\.0\.0\.[0-9]:3001 ')" = 3 ]`, // not the unreachable addresses
+	`not prints node4 ssh -n root@node2 'cat /etc/hosts /etc/haproxy/haproxy.cfg /etc/postgresql/*/*/pg_hba.conf'`,
 	"check_traffic",
 }
 

@@ -160,18 +160,29 @@ func advertisedAddress(configured string, l net.Listener) (string, error) {
 	return net.JoinHostPort(ip, strconv.Itoa(bound.Port)), nil
 }
 
-// advertisedPublic returns the address at which callers reach the public listener. If that is bound to a wildcard
-// address and the machine has no private IP, as in a Kubernetes pod with a global IPv6 address, it uses the host of the
-// peer address.
+// advertisedPublic returns the address at which callers reach the public listener. If that is bound to a wildcard address, it prefers the
+// host of the peer address to the machine's first private IP, which may be unreachable. A host that isn't the machine's own is used only if
+// there is no private IP, as in a Kubernetes pod with a global IPv6 address.
 func advertisedPublic(l net.Listener, peerAddress string) (string, error) {
-	address, err := advertisedAddress("", l)
-	if !errors.Is(err, errNoAddress) {
-		return address, err
-	}
 	host, _, err := net.SplitHostPort(peerAddress)
 	if err != nil {
 		return "", err
 	}
+
+	address, err := advertisedAddress("", l)
+	if address == l.Addr().String() || !errors.Is(err, errNoAddress) && !isOwnIP(host) {
+		return address, err
+	}
+
 	_, port, err := net.SplitHostPort(l.Addr().String())
 	return net.JoinHostPort(host, port), err
+}
+
+// isOwnIP reports whether host is the address of one of this machine's network interfaces, other than loopback.
+func isOwnIP(host string) bool {
+	addresses, _ := net.InterfaceAddrs() // without them, no address is known to be one
+	return slices.ContainsFunc(addresses, func(address net.Addr) bool {
+		network, ok := address.(*net.IPNet)
+		return ok && !network.IP.IsLoopback() && network.IP.Equal(net.ParseIP(host))
+	})
 }
