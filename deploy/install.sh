@@ -1,7 +1,7 @@
 #!/bin/sh
 # Installs missing dependencies of the tests and benchmarks. Needs Debian, and root or sudo. It changes no existing configuration.
 #   install.sh gcc postgres network docker nginx haproxy node-express npm python systemd openssl pgbouncer chromium promtool curl
-#              jq node php debootstrap rpm libdeflate ffmpeg patroni pgbackrest ssh pebble machines litestream seaweedfs caddy
+#              jq node php debootstrap rpm libdeflate ffmpeg patroni ssh pebble machines litestream seaweedfs caddy
 # The last three don't come from Debian: litestream needs Go, and seaweedfs and caddy need micromamba.
 set -eu
 
@@ -30,7 +30,7 @@ for what in "$@"; do
     docker) command -v docker >/dev/null && { docker compose version >/dev/null 2>&1 || command -v docker-compose >/dev/null; } ||
         need="$need docker.io docker-compose" ;;
     openssl | pgbouncer | curl | jq | debootstrap | rpm) command -v "$what" >/dev/null || [ -x "/usr/sbin/$what" ] || need="$need $what" ;;
-    pgbackrest | pebble) command -v "$what" >/dev/null || need="$need $what" ;;
+    pebble) command -v "$what" >/dev/null || need="$need $what" ;;
     ssh) command -v ssh >/dev/null || need="$need openssh-client" ;;
     machines)
         "$0" debootstrap python network ssh openssl curl jq postgres pebble

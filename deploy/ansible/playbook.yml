@@ -1,7 +1,7 @@
 # Creates a cluster, or brings it in line with its inventory: deploy/docs/cluster.md. Run it with "make cluster".
 #
 # The first two plays change no machine. They end with a plan, or with the reasons to stop; planner/__init__.py explains how it is made.
-# The other plays carry the plan out. Each step can be repeated, so the next run continues an interrupted one.
+# The other plays apply the plan. Each step can be repeated, so the next run continues an interrupted one.
 - name: Read the inventory
   hosts: localhost
   tags: always

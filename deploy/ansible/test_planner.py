@@ -58,7 +58,7 @@ class Simulation(unittest.TestCase):
             self.write(name, file["path"], Path(file["source"]).read_bytes().decode("latin-1"))
 
     def apply(self, **request):
-        """Carries out a plan, and returns the services that each updated machine has restarted."""
+        """Applies a plan, and returns the services that each updated machine has restarted."""
         planned = self.plan(**request)
         for name, work in planned["machines"].items():
             self.install(name, work)
