@@ -8261,8 +8261,8 @@ components:
         check:
           type: string
           description: >-
-            `store`, `whatsapp`, `peers`, `disk`, `memory`, `gomemlimit`, `crashes`, `files`, `clock`, `flags` or `retention`. Later releases
-            may add others.
+            `store`, `whatsapp`, `peers`, `disk`, `memory`, `gomemlimit`, `crashes`, `files`, `overload`, `clock`, `flags` or `retention`.
+            Later releases may add others.
         effect:
           type: string
           description: >-

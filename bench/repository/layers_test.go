@@ -23,7 +23,7 @@ var layers = [][]string{
 	{"node/lib/autokey", "node/lib/bubble", "node/lib/contactcard", "node/lib/lograte", "node/lib/notify", "node/lib/numberform"},
 	{"node/lib/fair", "node/lib/fold", "node/lib/platform", "node/lib/syncbuffer", "node/lib/testwait", "node/lib/textfile", "node/lib/tick"},
 	{"node/lib/parse", "node/lib/phonenumber"},
-	{"node/address", "node/lib/certificate", "node/lib/netguard", "node/lib/numberplan", "node/media/cpulimit", "ring/gossip"},
+	{"node/address", "node/lib/certificate", "node/lib/netguard", "node/lib/numberplan", "node/media/cpulimit", "node/sendlimit", "ring/gossip"},
 	{"node/media/cache", "node/media/inspect", "node/media/linkpreview", "node/media/spool", "node/media/transfer"},
 	{"node/media/convert"},
 	{"node/account", "node/importexport"},

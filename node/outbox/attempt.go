@@ -135,6 +135,9 @@ func (t *turn) resultOf(item *account.DueItem, err error) (r account.OutboxResul
 		return r, false
 	case errors.Is(err, account.ErrAccountSuspended):
 		return r, false
+	case errors.Is(err, account.ErrOverloaded):
+		t.pause(minBackoff)
+		return r, false
 	case isNewChat:
 		return account.OutboxResult{
 			ID: item.ID, RetryAt: t.now().Add(minBackoff), WaitingFor: newChat.Reason, Attempts: item.Attempts, Held: true, Error: item.Error,

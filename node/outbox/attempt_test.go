@@ -63,6 +63,21 @@ func TestTemporaryErrorBlocksOnlyItsChatAndBacksOff(t *testing.T) {
 	})
 }
 
+func TestItemWaitsOutAnOverloadWithoutABackoff(t *testing.T) {
+	withAccount(t, func(t *testing.T, a *fakeAccount) {
+		a.set(func() { a.before = failText("a1", account.ErrOverloaded) })
+		id := a.add("a1", 0)
+		time.Sleep(5 * time.Minute)
+		if item := a.item(id); item.Error.Code != "" {
+			t.Errorf("the item has the error %+v", item.Error)
+		}
+
+		a.set(func() { a.before = nil })
+		time.Sleep(minBackoff + pollInterval)
+		a.wantDelivered("a1")
+	})
+}
+
 func TestExpiredItemNamesItsLastErrorAndUnblocksItsChat(t *testing.T) {
 	withAccount(t, func(t *testing.T, a *fakeAccount) {
 		a.set(func() { a.before = failText("a1", account.ErrUploadFailed) })

@@ -23,6 +23,7 @@ import (
 	"session-manager/node/media/spool"
 	"session-manager/node/media/transcribe"
 	"session-manager/node/ownership"
+	"session-manager/node/sendlimit"
 	"session-manager/node/session/internal/appsync"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/contacts"
@@ -106,6 +107,7 @@ func NewEngine(cfg Config) (*Engine, error) {
 	}
 	node := &conn.Node{
 		Guard: cfg.ProxyGuard, PublicURL: cfg.PublicURL, KeepAlives: conn.NewKeepAliveSchedule(), CountMessages: cfg.CountMessages,
+		Sends: sendlimit.New(sendlimit.DefaultSlots()),
 	}
 	files, err := media.NewShared(node, media.Config{
 		Dir: cfg.Dir, Spool: cfg.Spool, MaxSize: cfg.MaxFileSize, CacheSize: cfg.CacheSize, Guard: cfg.FileGuard, Converters: cfg.Converters,
@@ -181,6 +183,9 @@ func (e *Engine) Close() {
 	}
 	e.node.HTTP.CloseIdleConnections()
 }
+
+// IsOverloaded reports whether sends have recently had to wait long for this node.
+func (e *Engine) IsOverloaded() bool { return e.node.Sends.IsOverloaded() }
 
 // LastDirectSend returns when a send that is not from an outbox last began on this node, or the zero time if none has.
 func (e *Engine) LastDirectSend() time.Time {

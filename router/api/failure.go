@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"errors"
+	"math/rand/v2"
 	"time"
 
 	"session-manager/node/account"
@@ -15,6 +16,8 @@ import (
 const (
 	// storagePause is the Retry-After for an account at its storage limit. Nothing tells when its webhooks or its outbox will catch up.
 	storagePause = 10 * time.Second
+	// overloadPause is the shortest Retry-After of an overloaded node. The longest is twice that, so that retries don't arrive in waves.
+	overloadPause = 5 * time.Second
 	// rateLimitPause is the Retry-After for a WhatsApp rate limit that specifies no backoff.
 	rateLimitPause = time.Minute
 )
@@ -59,6 +62,8 @@ func sessionFailure(err error) failure {
 		return newFailure(code, fetch.Error())
 	case code == codes.AccountStorageFull:
 		return newFailure(code, code.Text).lasting(storagePause)
+	case errors.Is(err, account.ErrOverloaded):
+		return newFailure(code, message).lasting(overloadPause + rand.N(overloadPause))
 	}
 	return newFailure(code, message)
 }

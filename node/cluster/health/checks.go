@@ -15,6 +15,7 @@ const (
 	GoMemLimit Check = "gomemlimit" // the same against GOMEMLIMIT
 	Crashes    Check = "crashes"    // the number of processes in a row that didn't shut down; Decide derives it
 	Files      Check = "files"      // the same write as for Disk, if tenants' files have taken the space
+	Overload   Check = "overload"   // the wait that new sends must expect
 	Clock      Check = "clock"      // the node's clock against the database's
 	Flags      Check = "flags"      // the policy flags of all nodes; Decide derives it
 )
@@ -61,6 +62,8 @@ var rules = []rule{
 
 	{check: Files, effect: Report, patience: lostAfter,
 		problem: "no disk space for more files", advice: "Enlarge the disk, or lower --media-space and --media-cache"},
+	{check: Overload, effect: Report,
+		problem: "overloaded", advice: "Send bulk messages through the outbox, or add CPUs or nodes; check the database's load too"},
 	{check: Clock, effect: Report,
 		problem: "wrong clock", advice: "Check time synchronization on its machine and the database's"},
 	{check: Flags, effect: Notice,

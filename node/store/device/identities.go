@@ -9,6 +9,7 @@ import (
 
 	"go.mau.fi/whatsmeow/store/sqlstore"
 
+	"session-manager/node/sendlimit"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 )
@@ -89,6 +90,8 @@ func (s *identityStore) put(ctx context.Context, keys map[string][32]byte) error
 
 // IsTrustedIdentity reports whether the key is the stored one, or none is stored. It caches the stored key, because PutIdentity follows.
 func (s *identityStore) IsTrustedIdentity(ctx context.Context, address string, key [32]byte) (_ bool, err error) {
+	sendlimit.Resume(ctx) // this is the first call after whatsmeow has fetched the keys of a new device
+
 	var current map[string]*[32]byte
 	if keys := sendKeysOf(ctx, address); keys != nil {
 		current = keys.current

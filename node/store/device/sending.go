@@ -14,6 +14,7 @@ import (
 	wastore "go.mau.fi/whatsmeow/store"
 
 	"session-manager/node/account"
+	"session-manager/node/sendlimit"
 	"session-manager/node/store/chatindex"
 	"session-manager/node/store/database"
 	"session-manager/node/store/eventlog"
@@ -129,6 +130,7 @@ func (s *sending) holdsLock() bool {
 
 // loadForSend acquires the lock for a send, and returns its ratchets. It also loads the identity keys of the same devices.
 func (s *sessionStore) loadForSend(ctx context.Context, sending *sending, addresses []string) (map[string][]byte, error) {
+	sendlimit.Resume(ctx) // whatsmeow may have asked for the devices
 	if err := sending.lock(ctx, s.ratchets); err != nil {
 		return nil, err
 	}

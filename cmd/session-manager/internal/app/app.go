@@ -141,7 +141,7 @@ func (a *app) startLoops() {
 		a.store.Eraser.Run, a.store.Index.Run, a.search.Run, a.watchErasures, a.keepNodeRecord, a.redundancy.Run, a.storeMetrics.Run,
 
 		// The health checks.
-		a.health.Run, a.monitorWhatsApp, a.monitorDisk, a.monitorClock, a.leaser.WatchPeers, a.newMemoryMonitor().Run,
+		a.health.Run, a.monitorWhatsApp, a.monitorDisk, a.monitorClock, a.monitorOverload, a.leaser.WatchPeers, a.newMemoryMonitor().Run,
 	} {
 		a.loops.Go(func() { loop(ctx) })
 	}

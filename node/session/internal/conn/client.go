@@ -44,7 +44,7 @@ func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client
 	closing := make(CloseReason, 1)
 	acks := &receiptAcks{conn: c, waitForStored: hooks.WaitForReceipts}
 	var client *whatsmeow.Client
-	client = whatsmeow.NewClient(device, stanzaLog{log, func(n *waBinary.Node) {
+	client = whatsmeow.NewClient(device, stanzaLog{log, c.pauseSend, func(n *waBinary.Node) {
 		closing.Record(n)
 		c.rejectUnknown(client, n)
 		c.inspectQueryResult(n)

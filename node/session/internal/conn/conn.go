@@ -16,6 +16,7 @@ import (
 	"session-manager/node/lib/lograte"
 	"session-manager/node/lib/netguard"
 	"session-manager/node/ownership"
+	"session-manager/node/sendlimit"
 	"session-manager/node/session/internal/metrics"
 )
 
@@ -26,6 +27,7 @@ type Node struct {
 	Emulator   string         // address of an emulator; "" for the real WhatsApp
 	PublicURL  string         // base URL of the API, for links in events
 	KeepAlives *KeepAliveSchedule
+	Sends      *sendlimit.Limit
 	Metrics    *metrics.Metrics
 	Work       sync.WaitGroup // background goroutines, which the engine waits for when it closes
 
@@ -48,6 +50,7 @@ type SettingsStore interface {
 type Conn struct {
 	Node       *Node
 	Hold       *ownership.Hold
+	Sends      *sendlimit.Account
 	HTTP       *http.Client // follows the account's proxy setting
 	Log        *slog.Logger
 	LogLimiter lograte.Limiter // suppresses repeated log lines
@@ -92,7 +95,7 @@ func New(node *Node, hold *ownership.Hold, settings SettingsStore, log *slog.Log
 	c := &Conn{
 		Node: node, Hold: hold, HTTP: &http.Client{Transport: &proxyTransport{node: node, account: settings}},
 		Log: log.With("cliente", hold.Cliente()), Labels: accountLabels(hold.Cliente().String()), Events: make(chan any, 16),
-		settings: settings, drained: make(chan struct{}),
+		settings: settings, drained: make(chan struct{}), Sends: node.Sends.Account(int64(hold.Cliente())),
 	}
 	c.ctx, c.cancel = context.WithCancelCause(hold.Context())
 	c.current.ConnCtx = c.ctx

@@ -12,6 +12,7 @@ import (
 	waLog "go.mau.fi/whatsmeow/util/log"
 
 	"session-manager/node/account"
+	"session-manager/node/sendlimit"
 )
 
 // Before whatsmeow encrypts a message, it queries the recipients' devices, and the keys of the new ones. It only logs a failed query for
@@ -26,9 +27,10 @@ type queryWatch struct {
 }
 
 // WatchQueries returns a context for SendMessage that is canceled when a query for devices or keys fails temporarily. The caller holds the
-// send lock, and must call end, which returns the query's untranslated error, or nil.
+// send lock, and must call end, which returns the query's untranslated error, or nil. After a query, the store uses the context to get the
+// send's slot back.
 func (c *Conn) WatchQueries(ctx context.Context, to types.JID) (_ context.Context, end func() error) {
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(sendlimit.WithAccount(ctx, c.Sends))
 	w := &queryWatch{isPrivate: to.Server != types.GroupServer && to != types.StatusBroadcastJID, cancel: cancel}
 	c.queryWatch.Store(w)
 

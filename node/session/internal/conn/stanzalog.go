@@ -5,36 +5,48 @@ import (
 	waLog "go.mau.fi/whatsmeow/util/log"
 )
 
-// stanzaLog is a client's logger that passes each incoming stanza to a function, before whatsmeow queues it for its handler.
-// whatsmeow has no other hook for that.
+// stanzaLog is a client's logger that passes each stanza to a function, before whatsmeow writes it to the socket or queues it for its
+// handler. whatsmeow has no other hook for that.
 type stanzaLog struct {
 	waLog.Logger
+	sent     func(*waBinary.Node)
 	received func(*waBinary.Node) // runs on the goroutine that reads the socket, so it must not block
 }
 
 // Sub implements waLog.Logger.
 func (l stanzaLog) Sub(module string) waLog.Logger {
 	sub := l.Logger.Sub(module)
-	if module == "Recv" {
-		return receiveLog{sub, l.received}
+	switch module {
+	case "Send":
+		return directionLog{sub, l.sent}
+	case "Recv":
+		return directionLog{sub, l.received}
 	}
 	return sub
 }
 
-// receiveLog is the logger to which whatsmeow writes incoming stanzas.
-type receiveLog struct {
+// directionLog is the logger to which whatsmeow writes the stanzas of one direction.
+type directionLog struct {
 	waLog.Logger
-	received func(*waBinary.Node)
+	inspect func(*waBinary.Node)
 }
 
 // Debugf passes on the stanza in a log line.
-func (l receiveLog) Debugf(msg string, args ...any) {
+func (l directionLog) Debugf(msg string, args ...any) {
 	if len(args) == 1 {
 		if n, ok := args[0].(*waBinary.Node); ok {
-			l.received(n)
+			l.inspect(n)
 		}
 	}
 	l.Logger.Debugf(msg, args...)
+}
+
+// pauseSend frees the slot of the account's send when a stanza leaves whose response it may wait for. If the stanza was another
+// goroutine's, the send only takes its slot again.
+func (c *Conn) pauseSend(n *waBinary.Node) {
+	if n.Tag == "message" || n.Tag == "iq" {
+		c.Sends.Pause()
+	}
 }
 
 // isDirtyGroups reports whether a stanza is <ib><dirty type="groups"/></ib>, which whatsmeow ignores. WhatsApp sends it after a long

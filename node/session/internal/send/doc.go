@@ -1,8 +1,8 @@
 // Package send sends an account's messages, read marks and typing indicators.
 //
 // Start with Sender.Run in pipeline.go. Every message passes through it, whether it goes to a chat, a channel or the account's status.
-// The pipeline recognizes retries (replay.go), applies the rules of package sendrules (rules.go), and waits for a turn (queue.go and
-// pace.go). A Carrier supplies what differs: how the message is built and transmitted.
+// The pipeline recognizes retries (replay.go), applies the rules of package sendrules (rules.go), and waits for a turn (queue.go,
+// pace.go and overload.go). A Carrier supplies what differs: how the message is built and transmitted.
 //
 // The carrier for chats is in chat.go. builder.go builds its content, including quotations, mentions, edits and files, and album.go the
 // items of an album. retry.go runs attempts until the outcome is known, and attempt.go hands one to whatsmeow. Packages channels and

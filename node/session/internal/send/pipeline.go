@@ -55,7 +55,7 @@ type pipeline struct {
 
 	recalled bool     // earlier is known
 	earlier  Progress // how far earlier attempts got
-	hasTurn  bool     // the send lock is held
+	hasTurn  bool     // the send lock is held, and a slot was acquired
 	sent     Transmission
 
 	takeoverAt time.Time // when a person's message left, if its chat may need a person
@@ -71,6 +71,11 @@ func (s *Sender) Run(ctx context.Context, job Job) (err error) {
 		return err
 	}
 	defer s.conn.Leave()
+
+	if !s.conn.Sends.Enter(p.patience(ctx)) {
+		return errOverloaded
+	}
+	defer s.conn.Sends.Leave()
 
 	if p.request, err = s.keyed.Begin(ctx, job.Key, job.BodyHash); err != nil {
 		return err
@@ -146,6 +151,7 @@ func (p *pipeline) endTurn() {
 		p.recipient.Release()
 	}
 	if p.hasTurn {
+		p.sender.conn.Sends.Release()
 		p.sender.Unlock()
 	}
 }

@@ -17,13 +17,13 @@ func (p *pipeline) checkPace(ctx context.Context) error {
 	return p.sender.pacer.check(p.turnRequest(ctx))
 }
 
-// waitForTurn waits until the account's pace allows the message, and acquires the send lock.
+// waitForTurn waits until the account's pace allows the message, and acquires the send lock and one of the node's slots.
 func (p *pipeline) waitForTurn(ctx context.Context) (err error) {
 	p.sender.awaitName(ctx)
 	if p.isPaced() {
 		err = p.sender.lockInTurn(ctx, p.turnRequest(ctx))
 	} else {
-		err = p.sender.Lock(ctx)
+		err = p.sender.lockWithSlot(ctx)
 	}
 	p.hasTurn = err == nil
 	return err
@@ -35,13 +35,18 @@ func (p *pipeline) isPaced() bool {
 }
 
 func (p *pipeline) turnRequest(ctx context.Context) turnRequest {
-	r := turnRequest{
-		now: time.Now(), interval: p.sender.MinInterval(), fromOutbox: p.fromOutbox, maxWait: p.MaxPaceWait, timeLeft: math.MaxInt64,
+	return turnRequest{
+		now: time.Now(), interval: p.sender.MinInterval(), fromOutbox: p.fromOutbox, maxWait: p.MaxPaceWait, timeLeft: timeToWait(ctx),
 	}
-	if deadline, ok := ctx.Deadline(); ok {
-		r.timeLeft = max(0, deadline.Sub(r.now)-conn.MinAttempt-conn.ResponseTime)
+}
+
+// timeToWait returns how long a message can wait, and still have time for an attempt.
+func timeToWait(ctx context.Context) time.Duration {
+	deadline, ok := ctx.Deadline()
+	if !ok {
+		return math.MaxInt64
 	}
-	return r
+	return max(0, time.Until(deadline)-conn.MinAttempt-conn.ResponseTime)
 }
 
 // lockInTurn takes a turn, and acquires the send lock when the turn has come.
@@ -58,7 +63,7 @@ func (s *Sender) lockInTurn(ctx context.Context, r turnRequest) error {
 			return err
 		}
 	}
-	if err := s.Lock(ctx); err != nil {
+	if err := s.lockWithSlot(ctx); err != nil {
 		return err
 	}
 	sentAt = time.Now()

@@ -118,6 +118,7 @@ export default {
     "{node} acaba de unirse, perdió su concesión varias veces o no coincide con el clúster. Si esto persiste, lee su registro.",
   "{node} has no space for more files": "{node} no tiene espacio para más archivos",
   "{node} is back in service.": "{node} volvió a estar en servicio.",
+  "{node} is overloaded": "{node} está sobrecargado",
   "{node} is close to GOMEMLIMIT": "{node} está cerca de GOMEMLIMIT",
   "{node} is down": "{node} está fuera de servicio",
   "{node} is full": "{node} está lleno",

@@ -1,0 +1,89 @@
+package sendlimit
+
+import (
+	"runtime"
+	"sync"
+	"time"
+
+	"session-manager/node/lib/fair"
+)
+
+const (
+	// warmUp is how long a line must exist before its wait is estimated. While a burst arrives, reading it takes much of the CPU.
+	warmUp = 5 * time.Second
+	// overloadWait is the wait at which a node counts as overloaded.
+	overloadWait = 10 * time.Second
+	// overloadMemory is how long it then stays so. That covers a scrape of the metrics, and the pauses between waves of retries.
+	overloadMemory = 30 * time.Second
+)
+
+// DefaultSlots returns the number of slots for this machine. They fill SQLite's group commits, and keep the CPUs busy while Postgres commits.
+func DefaultSlots() int { return max(128, 16*runtime.GOMAXPROCS(0)) }
+
+// Limit holds a node's slots. It is safe for concurrent use.
+type Limit struct {
+	slots *fair.Pool
+
+	mu           sync.Mutex // guards the fields below, and those of each Account
+	pending      int        // sends between Enter and Leave
+	waiting      int        // accounts that wait for a slot
+	waitingSince time.Time  // when waiting was last 0
+	overloadedAt time.Time
+	finished     throughput
+}
+
+// New returns a Limit with the given number of slots.
+func New(slots int) *Limit { return &Limit{slots: fair.NewPool(int64(slots))} }
+
+// IsOverloaded reports whether a new send has recently had to expect a long wait.
+func (l *Limit) IsOverloaded() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return time.Since(l.overloadedAt) < overloadMemory
+}
+
+// Waiting returns the number of accounts that wait for a slot.
+func (l *Limit) Waiting() int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.waiting
+}
+
+// estimateWait returns how long the nth pending send of an account will wait, or 0 if that is unknown. Each round serves every waiting
+// account once, but the rounds can't hold more sends than there are. The caller holds mu.
+func (l *Limit) estimateWait(now time.Time, nth int) time.Duration {
+	if l.waiting == 0 || now.Sub(l.waitingSince) < warmUp {
+		return 0
+	}
+
+	perSecond := l.finished.best(now)
+	if perSecond == 0 { // the database has stalled, and the sends will report that
+		return 0
+	}
+	return time.Duration(min(nth*l.waiting, l.pending)) * time.Second / time.Duration(perSecond)
+}
+
+// throughput counts the finished sends of each recent second.
+type throughput [10]struct {
+	second int64
+	count  int
+}
+
+func (t *throughput) add(now time.Time) {
+	bucket := &t[now.Unix()%int64(len(t))]
+	if bucket.second != now.Unix() {
+		bucket.second = now.Unix()
+		bucket.count = 0
+	}
+	bucket.count++
+}
+
+// best returns the highest recent count. With an average, a short stall would reject sends that can still succeed.
+func (t *throughput) best(now time.Time) (count int) {
+	for _, bucket := range t {
+		if now.Unix()-bucket.second < int64(len(t)) {
+			count = max(count, bucket.count)
+		}
+	}
+	return count
+}

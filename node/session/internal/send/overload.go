@@ -1,0 +1,55 @@
+package send
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"time"
+
+	"session-manager/node/account"
+)
+
+// errOverloaded is also ErrBusy, because it means the same for a retry: this request did nothing.
+var errOverloaded = fmt.Errorf("%w: %w", account.ErrOverloaded, account.ErrBusy)
+
+// patience returns the longest wait for the node's other sends with which the message is still accepted.
+func (p *pipeline) patience(ctx context.Context) time.Duration {
+	if p.fromOutbox {
+		return math.MaxInt64
+	}
+	return timeToWait(ctx)
+}
+
+// lockWithSlot acquires the send lock, and then one of the node's slots.
+func (s *Sender) lockWithSlot(ctx context.Context) error {
+	if err := s.Lock(ctx); err != nil {
+		if errors.Is(err, account.ErrBusy) && s.conn.Node.Sends.Waiting() > 0 {
+			return errOverloaded // the account's earlier messages were slow because of the node
+		}
+		return err
+	}
+
+	if err := s.acquireSlot(ctx); err != nil {
+		s.Unlock()
+		return err
+	}
+	return nil
+}
+
+// acquireSlot waits for a slot. A stop ends the wait, so that a handover doesn't last as long as the line. The next owner then sends.
+func (s *Sender) acquireSlot(ctx context.Context) error {
+	if s.conn.Sends.TryAcquire() {
+		return nil
+	}
+
+	ctx, stop := s.conn.UntilStop(ctx)
+	defer stop()
+	ctx, cancel := s.conn.WaitContext(ctx)
+	defer cancel()
+
+	if s.conn.Sends.Acquire(ctx) != nil {
+		return s.conn.OrStopped(ctx, errOverloaded)
+	}
+	return nil
+}
