@@ -22,7 +22,7 @@ type Client struct {
 	*dbutil.Database // runs statements, within the transaction of their context if there is one
 
 	Pool       *DB
-	Polls      *sql.DB           // connections reserved for heartbeats
+	Polls      *sql.DB           // connections reserved for heartbeats, and on SQLite for urgent reads
 	Process    ownership.Process // this process, as recorded in fences and events
 	Logger     *slog.Logger
 	Timeout    time.Duration // time limit of one write, or of one read by an owner

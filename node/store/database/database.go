@@ -49,6 +49,7 @@ type DB struct {
 
 	config     Config
 	pool       *pgxpool.Pool // nil for SQLite
+	queue      *connQueue    // in front of pool, or of SQLite's write connection
 	otherNodes func(ctx context.Context) ([]string, error)
 	openPolls  func() (*sql.DB, error)
 	lock       func(ctx context.Context, fn func() error) error

@@ -44,14 +44,15 @@ func NewMetrics(db *DB, r prometheus.Registerer) *Metrics {
 
 // poolWaits returns how often and for how long callers have waited for a connection.
 func (d *DB) poolWaits() (count int64, total time.Duration) {
+	queued := time.Duration(d.queue.waited.Load())
 	if d.Kind == "postgres" {
 		stat := d.pool.Stat()
-		return stat.EmptyAcquireCount() + stat.CanceledAcquireCount(), stat.EmptyAcquireWaitTime()
+		return stat.EmptyAcquireCount() + stat.CanceledAcquireCount(), queued + stat.EmptyAcquireWaitTime()
 	}
 
 	writes := d.Stats()
 	reads := d.Reads.Stats()
-	return writes.WaitCount + reads.WaitCount, writes.WaitDuration + reads.WaitDuration
+	return writes.WaitCount + reads.WaitCount, queued + writes.WaitDuration + reads.WaitDuration
 }
 
 // Run measures the tables periodically until ctx is done. It does nothing on SQLite, which would have to read the whole file.

@@ -68,10 +68,11 @@ func openPostgres(cfg Config) (*DB, error) {
 		return nil, err
 	}
 
-	db := sql.OpenDB(fifoConnector{connector{stdlib.GetPoolConnector(pool)}, pool})
+	queue := newConnQueue(int(c.MaxConns))
+	db := sql.OpenDB(fifoConnector{connector{stdlib.GetPoolConnector(pool)}, pool, queue})
 	db.SetMaxIdleConns(0) // the pool keeps idle connections
 	return &DB{
-		DB: db, Kind: "postgres", pool: pool,
+		DB: db, Kind: "postgres", pool: pool, queue: queue,
 		otherNodes: func(ctx context.Context) ([]string, error) { return connectedNodes(ctx, db, cfg.Process) },
 		openPolls:  func() (*sql.DB, error) { return openPostgresPolls(cfg) },
 		lock:       func(ctx context.Context, fn func() error) error { return advisoryLock(ctx, db, fn) },
@@ -82,7 +83,19 @@ func openPostgres(cfg Config) (*DB, error) {
 // waiter, so with thousands waiting, some would wait many times as long as others.
 type fifoConnector struct {
 	driver.Connector
-	pool *pgxpool.Pool
+	pool  *pgxpool.Pool
+	queue *connQueue
+}
+
+// Connect waits for a connection. An urgent caller skips the queue.
+func (c fifoConnector) Connect(ctx context.Context) (driver.Conn, error) {
+	leave, err := c.queue.enter(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer leave()
+
+	return c.Connector.Connect(ctx)
 }
 
 // Close closes the pool. sql.DB calls it when it is closed.

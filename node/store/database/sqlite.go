@@ -56,7 +56,7 @@ func openSQLite(cfg Config) (*DB, error) {
 	reads.SetMaxOpenConns(readConns)
 	reads.SetMaxIdleConns(readConns) // a new connection parses the whole schema
 	return &DB{
-		DB: db, Reads: reads, Kind: "sqlite", File: File(file), users: users,
+		DB: db, Reads: reads, Kind: "sqlite", File: File(file), users: users, queue: newConnQueue(1),
 		otherNodes: func(context.Context) ([]string, error) { return users.others() },
 		openPolls:  func() (*sql.DB, error) { return connectSQLite(file, nil) },
 		lock:       func(ctx context.Context, fn func() error) error { return fileLock(ctx, file, fn) },

@@ -21,7 +21,7 @@ func (db *Client) EnableGroupCommit() {
 // sqliteRouter sends each statement to the group commit, the write connection or the read connections.
 type sqliteRouter struct{ db *Client }
 
-// ExecContext executes a statement. Small ones share a transaction.
+// ExecContext executes a statement. Small ones share a transaction, unless they are urgent.
 func (s sqliteRouter) ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error) {
 	var result sql.Result
 	var err error
@@ -35,6 +35,8 @@ func (s sqliteRouter) ExecContext(ctx context.Context, query string, args ...any
 		return err
 	}
 	switch word := firstWord(query); {
+	case isUrgent(ctx):
+		return s.db.Pool.ExecContext(ctx, query, args...)
 	case IsSmallWrite(query):
 		err = s.db.group.submit(ctx, &Job{single: true, Run: run})
 	case word == "DELETE", word == "WITH":
@@ -57,20 +59,23 @@ func IsSmallWrite(query string) bool {
 
 // QueryContext executes a statement that returns rows.
 func (s sqliteRouter) QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error) {
-	return s.poolFor(query).QueryContext(ctx, query, args...)
+	return s.poolFor(ctx, query).QueryContext(ctx, query, args...)
 }
 
 // QueryRowContext executes a statement that returns a row.
 func (s sqliteRouter) QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row {
-	return s.poolFor(query).QueryRowContext(ctx, query, args...)
+	return s.poolFor(ctx, query).QueryRowContext(ctx, query, args...)
 }
 
 // poolFor returns the connections to use for a statement that returns rows.
-func (s sqliteRouter) poolFor(query string) *sql.DB {
-	if isRead(query) {
-		return s.db.Pool.Reads
+func (s sqliteRouter) poolFor(ctx context.Context, query string) *sql.DB {
+	switch {
+	case !isRead(query):
+		return s.db.Pool.DB
+	case isUrgent(ctx):
+		return s.db.Polls
 	}
-	return s.db.Pool.DB
+	return s.db.Pool.Reads
 }
 
 // isRead reports whether a statement certainly writes nothing.

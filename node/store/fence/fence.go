@@ -114,7 +114,7 @@ func (fs *Fences) previousRaise(ctx context.Context, q querier, c ownership.Clie
 // MarkStopped records that this process's session of the account under token has completely ended, so its successor can
 // skip the takeover delay.
 func (fs *Fences) MarkStopped(ctx context.Context, c ownership.Cliente, token ownership.Token) error {
-	_, err := fs.db.Polls.ExecContext(ctx, `UPDATE fences SET stopped_generation = $2, stopped_revision = $3
+	_, err := fs.db.HeartbeatWriter().ExecContext(ctx, `UPDATE fences SET stopped_generation = $2, stopped_revision = $3
 		WHERE cliente = $1 AND (stopped_generation < $2 OR stopped_generation = $2 AND stopped_revision < $3)`,
 		int64(c), token.Generation, token.Revision)
 	return fs.db.WrapError(err)
@@ -155,6 +155,7 @@ func (fs *Fences) HasStopped(ctx context.Context, c ownership.Cliente) (bool, er
 // successful swap is no error. If the fence holds neither token, the error is ownership.ErrFenced. After any other
 // error the outcome is unknown, and the caller may try again.
 func (fs *Fences) Swap(ctx context.Context, c ownership.Cliente, old, token ownership.Token) error {
+	ctx = database.Urgent(ctx)
 	result, err := fs.db.Exec(ctx, `UPDATE fences SET generation = $2, revision = $3
 		WHERE cliente = $1 AND generation = $4 AND revision = $5 AND incarnation = $6`,
 		int64(c), token.Generation, token.Revision, old.Generation, old.Revision, fs.db.Process.Incarnation)

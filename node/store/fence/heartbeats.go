@@ -37,10 +37,11 @@ type PollResult struct {
 	Moved      bool                       // the database isn't the one in the identity row (rule 13)
 }
 
-// Poll renews this process's heartbeat and then reads which fences the process still holds. It uses reserved
-// connections, so other writers cannot delay it. Calls may overlap.
+// Poll renews this process's heartbeat and then reads which fences the process still holds. It doesn't queue
+// behind other writers. Calls may overlap.
 func (h *Heartbeats) Poll(ctx context.Context) (PollResult, error) {
-	_, err := h.db.Polls.ExecContext(ctx, `INSERT INTO notes (incarnation, node, noted_at, touched_at, stopped_generation, stopped_revision)
+	_, err := h.db.HeartbeatWriter().ExecContext(ctx,
+		`INSERT INTO notes (incarnation, node, noted_at, touched_at, stopped_generation, stopped_revision)
 		SELECT $1, $2, now, now, 0, 0 FROM (SELECT (extract(epoch FROM clock_timestamp()) * 1000000)::bigint AS now) AS clock WHERE true
 		ON CONFLICT (incarnation) DO UPDATE SET noted_at = excluded.noted_at, touched_at = excluded.touched_at`,
 		h.db.Process.Incarnation, h.db.Process.Node)
@@ -71,7 +72,7 @@ func (h *Heartbeats) Poll(ctx context.Context) (PollResult, error) {
 
 // EndHeartbeat records that this process no longer runs on heartbeats.
 func (h *Heartbeats) EndHeartbeat(ctx context.Context) error {
-	_, err := h.db.Polls.ExecContext(ctx,
+	_, err := h.db.HeartbeatWriter().ExecContext(ctx,
 		`UPDATE notes SET noted_at = 0, touched_at = (extract(epoch FROM clock_timestamp()) * 1000000)::bigint
 		WHERE incarnation = $1`, h.db.Process.Incarnation)
 	return h.db.WrapError(err)
@@ -79,7 +80,8 @@ func (h *Heartbeats) EndHeartbeat(ctx context.Context) error {
 
 // MarkAllStopped records that this process runs no session under token or a smaller one.
 func (h *Heartbeats) MarkAllStopped(ctx context.Context, token ownership.Token) error {
-	_, err := h.db.Polls.ExecContext(ctx, `INSERT INTO notes (incarnation, node, noted_at, touched_at, stopped_generation, stopped_revision)
+	_, err := h.db.HeartbeatWriter().ExecContext(ctx,
+		`INSERT INTO notes (incarnation, node, noted_at, touched_at, stopped_generation, stopped_revision)
 		VALUES ($1, $2, 0, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint, $3, $4)
 		ON CONFLICT (incarnation) DO UPDATE SET noted_at = 0, touched_at = excluded.touched_at,
 			stopped_generation = excluded.stopped_generation, stopped_revision = excluded.stopped_revision`,
@@ -89,7 +91,7 @@ func (h *Heartbeats) MarkAllStopped(ctx context.Context, token ownership.Token) 
 
 // RunningOnHeartbeats returns the incarnations whose last heartbeat is more recent than maxAge.
 func (h *Heartbeats) RunningOnHeartbeats(ctx context.Context, maxAge time.Duration) (map[string]bool, error) {
-	rows, err := h.db.Query(ctx, `SELECT incarnation FROM notes
+	rows, err := h.db.Query(database.Urgent(ctx), `SELECT incarnation FROM notes
 		WHERE noted_at > (extract(epoch FROM clock_timestamp()) * 1000000)::bigint - $1::bigint`, maxAge.Microseconds())
 	list, err := dbutil.ConvertRowFn[string](dbutil.ScanSingleColumn[string]).NewRowIter(rows, err).AsList()
 	if err != nil {

@@ -53,7 +53,7 @@ type IdentityRecord struct {
 func (s *IdentityStore) ReadIdentity(ctx context.Context) (IdentityRecord, error) {
 	var b IdentityRecord
 	var countedAt, restoredAt int64
-	err := s.db.QueryRow(ctx, s.lineage.identity).Scan(&b.Identity.UUID, &b.Identity.Generation, &b.Bootstrapped, &b.Revision,
+	err := s.db.QueryRow(database.Urgent(ctx), s.lineage.identity).Scan(&b.Identity.UUID, &b.Identity.Generation, &b.Bootstrapped, &b.Revision,
 		&b.Recorded.System, &b.Recorded.Timeline, &b.Current.System, &b.Current.Timeline,
 		&b.Copy.Counter, &countedAt, &b.Copy.Backup, &b.Master, &b.MinVersion, &restoredAt, &b.Copy.Restore.Suspended,
 		&b.Recorded.Table, &b.Current.Table)
@@ -80,7 +80,7 @@ func (s *IdentityStore) MarkBootstrapped(ctx context.Context, generation int64) 
 
 // RecordRevision records a revision of etcd, if it is higher than the recorded one.
 func (s *IdentityStore) RecordRevision(ctx context.Context, revision int64) error {
-	_, err := s.db.Exec(ctx, "UPDATE birth SET revision = $1 WHERE id = 1 AND revision < $1", revision)
+	_, err := s.db.Exec(database.Urgent(ctx), "UPDATE birth SET revision = $1 WHERE id = 1 AND revision < $1", revision)
 	return s.db.WrapError(err)
 }
 
@@ -103,7 +103,7 @@ const counterInterval = 10 * time.Second
 // AdvanceCounter increments the counter, by which an outdated copy of the database is detected, and returns its new
 // value. It returns 0 if the last increment was less than counterInterval ago.
 func (s *IdentityStore) AdvanceCounter(ctx context.Context) (counter int64, err error) {
-	err = s.db.QueryRow(ctx, advanceCounterSQL, counterInterval.Microseconds()).Scan(&counter)
+	err = s.db.QueryRow(database.Urgent(ctx), advanceCounterSQL, counterInterval.Microseconds()).Scan(&counter)
 	if errors.Is(err, sql.ErrNoRows) {
 		return 0, nil
 	}

@@ -98,7 +98,7 @@ func (p *Probe) CheckSpace(ctx context.Context) error {
 }
 
 func (p *Probe) putProbe(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, p.db.Timeout)
+	ctx, cancel := context.WithTimeout(database.Urgent(ctx), p.db.Timeout)
 	defer cancel()
 	payload := make([]byte, probeSize)
 	_, _ = rand.Read(payload) // never fails; random data cannot be compressed
