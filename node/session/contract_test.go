@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"go.mau.fi/whatsmeow"
 	waBinary "go.mau.fi/whatsmeow/binary"
 	"go.mau.fi/whatsmeow/store/sqlstore"
 	"go.mau.fi/whatsmeow/types"
@@ -141,6 +142,12 @@ func TestWhatsmeowContract(t *testing.T) {
 		c.await("<ack> SENT retry")
 		address := c.friendLID.SignalAddress().String()
 		c.expectOnly("PreRetryCallback", "GetSession "+address, "PutSession "+address, "<message> SENT", "<ack> SENT retry")
+	})
+
+	assume("new client has an empty map of sent messages", "node/session/internal/conn/recentmessages.go", func(c *contract) {
+		if !conn.ShrinkRecentMessages(whatsmeow.NewClient(c.device, nil)) {
+			c.broken("the map wasn't replaced, so idle accounts may need more memory")
+		}
 	})
 
 	assume("canceled retry isn't acknowledged", "node/store/device/ratchets.go", func(c *contract) {

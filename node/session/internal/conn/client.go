@@ -56,6 +56,7 @@ func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client
 			hooks.GroupsOutdated()
 		}
 	}})
+	ShrinkRecentMessages(client)
 	wrapDevice(device, c.Node, func(saved *wastore.Device) { hooks.DeviceSaved(client, saved.PushName) })
 	client.SetWebsocketHTTPClient(c.HTTP)
 	client.SetPreLoginHTTPClient(c.HTTP) // used until the device is paired

@@ -2,6 +2,7 @@ package conn
 
 import (
 	"context"
+	"reflect"
 
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/types"
@@ -17,4 +18,17 @@ func ageRecentMessages(ctx context.Context, client *whatsmeow.Client) {
 		//lint:ignore SA1019 there is no other way to release them
 		_ = client.DangerousInternals().AddRecentMessage(ctx, types.EmptyJID, "", nil, nil) // a blank isn't stored, so this can't fail
 	}
+}
+
+// ShrinkRecentMessages replaces a new client's map of sent messages with one that grows on demand. whatsmeow allocates it for 256
+// messages, which would be a quarter of an idle account's memory. If whatsmeow has no such empty map, it does nothing and returns false.
+func ShrinkRecentMessages(client *whatsmeow.Client) bool {
+	field := reflect.ValueOf(client).Elem().FieldByName("recentMessagesMap")
+	if field.Kind() != reflect.Map || field.Len() > 0 {
+		return false
+	}
+
+	settable := reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Elem() // the field is unexported
+	settable.Set(reflect.MakeMap(field.Type()))
+	return true
 }
