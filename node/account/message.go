@@ -115,4 +115,6 @@ type Incoming struct {
 	Payload   []byte // the message as protobuf; nil if there is none
 	// Provisional marks a placeholder for a message. If the message arrives later, it replaces the placeholder.
 	Provisional bool
+	// Final means that the message is completely handled once this event is stored, so that a redelivery can be ignored.
+	Final bool
 }

@@ -1,6 +1,7 @@
 package device
 
 import (
+	"bytes"
 	"context"
 	_ "embed"
 	"errors"
@@ -17,7 +18,7 @@ import (
 // A decryption isn't stored immediately. It stays pending, so that it can share the commit of its message's event. An account has at most
 // one pending decryption, which the first of these stores:
 //
-//   - the next incoming event (handOver). That is usually the message's own, but any will do, because the plaintext is stored too;
+//   - the next incoming event (handOver). Any will do, because the plaintext is stored too unless the event is the message's own;
 //   - the next holder of the ratchet lock, and anyone who uses a sender key (lock, flush). So no send, and no lookup of a redelivered
 //     message, sees a step that isn't stored;
 //   - ClearBufferedEventPlaintext, which whatsmeow calls before it acknowledges a message, with or without an event.
@@ -95,6 +96,26 @@ func (d *decryption) isFromAccount(receiver *wastore.Device) bool {
 		}
 	}
 	return false
+}
+
+// messageSecretSize is the number of random bytes in a message's secret.
+const messageSecretSize = 32
+
+// isOf reports whether d decrypted the message with this event and secret. whatsmeow doesn't say which message it decrypts, and handlers
+// can overlap, so the plaintext must contain the secret. A later message may quote that, so the times must match too.
+func (d *decryption) isOf(in account.Incoming, secret *messageSecret) bool {
+	return secret != nil && len(secret.key) == messageSecretSize &&
+		d.plaintext.sentAt.Equal(in.Timestamp) && bytes.Contains(d.plaintext.plaintext, secret.key)
+}
+
+// withoutPlaintext returns a copy that records the message as handled. d keeps its plaintext, because it stays pending if the write fails.
+func (d *decryption) withoutPlaintext() *decryption {
+	row := *d.plaintext
+	row.plaintext = nil
+
+	handled := *d
+	handled.plaintext = &row
+	return &handled
 }
 
 // args returns the arguments of put_decrypted.sql. They are all NULL if d is nil.

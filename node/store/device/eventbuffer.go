@@ -116,6 +116,10 @@ func (b *eventBuffer) ClearBufferedEventPlaintext(ctx context.Context, hash [32]
 	if err := b.container.inbox.flushSecrets(ctx); err != nil {
 		return err
 	}
+
+	if omitted := b.container.inbox.omitted.Load(); omitted != nil && *omitted == hash {
+		return nil
+	}
 	b.container.store.handled.add(b.guard, handledMessage{b.inner.JID, hash[:]})
 	b.container.store.handled.Schedule()
 	return nil

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"go.mau.fi/whatsmeow/types"
 
@@ -39,6 +40,7 @@ type Inbox struct {
 	guard     *fence.Guard
 	container *Container
 	secrets   pendingSecrets
+	omitted   atomic.Pointer[[32]byte] // the hash of the last message that was stored without its plaintext
 }
 
 // PutIncoming stores an incoming event. Storing it again has no effect. It returns ErrValueRejected if the database
@@ -66,13 +68,27 @@ func (ib *Inbox) PutIncoming(ctx context.Context, in account.Incoming) error {
 		if alone = alone && d == nil; alone {
 			return ib.put(ctx, seal.Write{}, in, nil, nil)
 		}
-		return withSealing(ctx, ib.guard, func(w seal.Write) error { return ib.put(ctx, w, in, d, secret) })
+		return ib.putWith(ctx, in, d, secret)
 	})
 	if err != nil && secret != nil {
 		ib.secrets.add(secret)
 	}
 	if errors.Is(err, account.ErrValueRejected) && !alone { // the event itself may be fine; the rest is stored before the acknowledgement
 		return ib.put(ctx, seal.Write{}, in, nil, nil)
+	}
+	return err
+}
+
+// putWith stores an event with a decryption and a secret, either of which may be nil. It omits a plaintext that no redelivery needs.
+func (ib *Inbox) putWith(ctx context.Context, in account.Incoming, d *decryption, secret *messageSecret) error {
+	omit := in.Final && d != nil && !d.failed && d.isOf(in, secret) // a failed write may have stored the plaintext
+	if omit {
+		d = d.withoutPlaintext()
+	}
+
+	err := withSealing(ctx, ib.guard, func(w seal.Write) error { return ib.put(ctx, w, in, d, secret) })
+	if err == nil && omit {
+		ib.omitted.Store((*[32]byte)(d.plaintext.key))
 	}
 	return err
 }

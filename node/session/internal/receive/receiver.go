@@ -143,9 +143,13 @@ func (rc *Receiver) storeInChat(connCtx context.Context, client *whatsmeow.Clien
 	if err != nil { // can't happen: the message was just unmarshaled, and the event has the text anyway
 		rc.conn.Log.Error("marshaling an incoming message failed", "err", err)
 	}
-	if !rc.media.RecordReceived(connCtx, &e.Info, &p) || !rc.put(connCtx, &e.Info, event, &p, message) {
+
+	// After a crash, a redelivery must make up for what follows the event: a reply, a read receipt, or a broadcast's other copies.
+	final := keyword == nil && !rc.conn.Settings().MarkRead && !e.Info.IsFromMe
+	if !rc.media.RecordReceived(connCtx, &e.Info, &p) || !rc.put(connCtx, &e.Info, event, &p, message, final) {
 		return false
 	}
+
 	rc.subjects.MessageStored(e.Info.Chat)
 	if keyword != nil && rc.confirmOptOut(connCtx, keyword, p.From) != nil {
 		return false
@@ -215,15 +219,21 @@ func (rc *Receiver) HandleUndecryptable(connCtx context.Context, client *whatsme
 	if e.IsUnavailable {
 		p.Reason = strings.TrimSpace("the message was not sent to this device " + string(e.UnavailableType))
 	}
-	return rc.put(connCtx, &e.Info, account.EventUndecryptable, &p, nil)
+	return rc.put(connCtx, &e.Info, account.EventUndecryptable, &p, nil, false)
 }
 
 // put stores the event of a message. It returns false if WhatsApp must deliver the message again.
-func (rc *Receiver) put(connCtx context.Context, info *types.MessageInfo, event string, p *payload.Message, message []byte) bool {
+func (rc *Receiver) put(
+	connCtx context.Context, info *types.MessageInfo, event string, p *payload.Message, message []byte, final bool,
+) bool {
 	if event == account.EventMessage { // first, because the bot may answer as soon as the event is stored
 		rc.botPauses.MessageArrived(p.Addresses())
 	}
-	return rc.putWithPause(connCtx, info.Timestamp, p, func() account.Incoming { return newIncoming(info, event, p, message) })
+	return rc.putWithPause(connCtx, info.Timestamp, p, func() account.Incoming {
+		in := newIncoming(info, event, p, message)
+		in.Final = final
+		return in
+	})
 }
 
 // newIncoming returns the event of a message in the form that the store expects.

@@ -34,9 +34,9 @@ type receiving struct {
 }
 
 // messageKind selects the path that a message takes through the store.
-type messageKind struct{ group, noEvent bool }
+type messageKind struct{ group, noEvent, final bool }
 
-var messageKinds = []messageKind{{}, {group: true}, {noEvent: true}, {group: true, noEvent: true}}
+var messageKinds = []messageKind{{}, {group: true}, {noEvent: true}, {group: true, noEvent: true}, {final: true}}
 
 // newReceiving returns an account whose contact has the Signal user from.
 func newReceiving(t *testing.T, url, from string) *receiving {
@@ -111,7 +111,7 @@ type sealedMessage struct {
 func (r *receiving) seal(kind messageKind) sealedMessage {
 	r.t.Helper()
 	r.messages++
-	id := fmt.Sprint("M", r.messages)
+	id := fmt.Sprintf("M%031d", r.messages) // as long as a real secret
 	if !kind.group {
 		return sealedMessage{kind, id, r.contact.encrypt(id).Serialize()}
 	}
@@ -121,6 +121,9 @@ func (r *receiving) seal(kind messageKind) sealedMessage {
 	}
 	return sealedMessage{kind, id, m.SignedSerialize()}
 }
+
+// sentAt is the time of all messages.
+var sentAt = time.Now()
 
 // deliverySteps is the number of functions that steps returns.
 const deliverySteps = 4
@@ -156,7 +159,7 @@ func (r *receiving) steps(m sealedMessage) [deliverySteps]func() error {
 					if err := decrypt(ctx); err != nil {
 						return err
 					}
-					return device.EventBuffer.PutBufferedEvent(ctx, hash, plaintext, time.Now())
+					return device.EventBuffer.PutBufferedEvent(ctx, hash, plaintext, sentAt)
 				})
 			case buffered.Plaintext == nil:
 				return errAlreadyHandled
@@ -174,6 +177,8 @@ func (r *receiving) steps(m sealedMessage) [deliverySteps]func() error {
 			}
 			in := storetest.Incoming(m.id, storetest.AnaLID, storetest.Ana, account.EventMessage)
 			in.Payload = plaintext
+			in.Timestamp = sentAt
+			in.Final = m.final
 			return a.Inbox.PutIncoming(ctx, in)
 		},
 		func() error {

@@ -256,6 +256,35 @@ func TestAnotherEventMayStoreTheDecryption(t *testing.T) {
 	})
 }
 
+func TestOnlyAFinalEventOmitsThePlaintext(t *testing.T) {
+	t.Parallel()
+	storetest.OnBothInBothForms(t, func(t *testing.T, s *store.Store) {
+		r := newReceivingOn(t, s, "contact")
+		for final, want := range map[bool]error{true: errAlreadyHandled, false: nil} {
+			m := r.seal(messageKind{final: final})
+			steps := r.steps(m)
+			storetest.Must(t, runSteps(steps[:deliverySteps-1]))
+
+			r.takeOver()
+			if err := r.steps(m)[0](); !errors.Is(err, want) {
+				t.Errorf("final %v: the redelivery returned %v, want %v", final, err, want)
+			}
+		}
+	})
+}
+
+func TestLateHandlerKeepsThePlaintextOfTheNextMessage(t *testing.T) {
+	t.Parallel()
+	r := newReceiving(t, storetest.NewSQLite(t), "contact")
+	late := r.steps(r.seal(messageKind{final: true}))
+	next := r.seal(messageKind{final: true})
+	storetest.Must(t, errors.Join(late[0](), r.steps(next)[0](), runSteps(late[1:])))
+
+	r.takeOver()
+	r.deliver(next)
+	r.checkStored(next, "after a late handler's event")
+}
+
 // TestSenderKeyInAGroupMessageIsKept checks that the pending step of a group message doesn't overwrite a new key that the message carries.
 func TestSenderKeyInAGroupMessageIsKept(t *testing.T) {
 	t.Parallel()
