@@ -1,7 +1,8 @@
 // Package measure runs the benchmarks of "bench measure" and writes their report.
 //
 // A benchmark implements [Scenario], and [Run] calls it with an [Env]. The scenarios are in the subpackages status,
-// sessions, costs, outbox, large, tenants, conversations, growth and placement. Package report holds the results and renders them.
+// sessions, costs, outbox, large, tenants, overload, conversations, growth and placement. Package report holds the results and renders
+// them.
 package measure
 
 import (

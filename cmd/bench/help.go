@@ -12,7 +12,7 @@ var helpTexts = kong.Vars{
 	"dir":     "Keep data and logs in this directory, in a subdirectory per scenario. Default: a temporary directory.",
 	"runs":    "Number of times to run each scenario, each time in a new cluster. Totals are printed at the end.",
 	"former": "The session-manager binary of another release, for comparison in the scenarios former, files-cpu, rest, takeover, " +
-		"waits, mass-start, neighbors, turn-cost, receive-cost and index-cost. Without it, former is skipped.",
+		"waits, mass-start, neighbors, overload, turn-cost, receive-cost and index-cost. Without it, former is skipped.",
 	"beside": "Add the medians from these reports, and from the runs that they include, to report.md and report.json.",
 	"into": "Replace everything from the \"## Results\" heading to the end of this Markdown file, or append that section. " +
 		"Writes report.json and plots/ to the same directory, and removes other SVG files from plots/.",

@@ -14,6 +14,7 @@ import (
 	"session-manager/bench/measure/growth"
 	"session-manager/bench/measure/large"
 	"session-manager/bench/measure/outbox"
+	"session-manager/bench/measure/overload"
 	"session-manager/bench/measure/placement"
 	"session-manager/bench/measure/report"
 	"session-manager/bench/measure/sessions"
@@ -67,7 +68,8 @@ type measureCommand struct {
 	MassStart large.MassStart `embed:"" prefix:"mass-start-" group:"mass-start"`
 	Neighbors large.Neighbors `embed:"" prefix:"neighbors-" group:"neighbors"`
 
-	Tenants tenants.Tenants `embed:"" prefix:"tenants-" group:"tenants"`
+	Tenants  tenants.Tenants   `embed:"" prefix:"tenants-" group:"tenants"`
+	Overload overload.Overload `embed:"" prefix:"overload-" group:"overload"`
 
 	Conversations conversations.Conversations `embed:"" prefix:"conversations-" group:"conversations"`
 
@@ -87,7 +89,7 @@ func (c *measureCommand) scenarios() []measure.Scenario {
 		&c.Conversions, &c.Groups, &c.Receive, &c.ReceiveCost, &c.TurnCost, &c.IndexCost, &c.Webhook, &c.Events, &c.History,
 		&c.OutboxDelay, &c.OutboxDrain, &c.OutboxBurst,
 		&c.OutboxIdle, &c.Start, &c.Idle, &c.Rest, &c.Against, &c.Failover, &c.Handoff, &c.Scale, &c.Usage, &c.Waits, &c.Takeover, &c.MassStart,
-		&c.Neighbors, &c.Tenants, &c.Conversations, &c.Encryption, &c.Placement, &c.Soak}
+		&c.Neighbors, &c.Tenants, &c.Overload, &c.Conversations, &c.Encryption, &c.Placement, &c.Soak}
 }
 
 // Run runs the benchmarks and writes the report. A missed threshold is not an error.

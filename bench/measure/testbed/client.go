@@ -41,7 +41,8 @@ const (
 	keepIdle = 5 * time.Second
 )
 
-func newClient(base string) *Client {
+// NewClient returns a client with its own connections to the node at the given URL.
+func NewClient(base string) *Client {
 	return &Client{base: base, Host: strings.TrimPrefix(base, "http://")}
 }
 

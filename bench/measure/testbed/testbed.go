@@ -117,7 +117,7 @@ func (tb *Testbed) Reconnect() {
 	}
 	tb.Clients = nil
 	for _, n := range tb.Nodes() {
-		tb.Clients = append(tb.Clients, newClient(n.URL()))
+		tb.Clients = append(tb.Clients, NewClient(n.URL()))
 	}
 }
 
