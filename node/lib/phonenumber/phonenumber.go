@@ -76,8 +76,10 @@ func Normalize(number string) string {
 	if country, rest, ok := strings.Cut(number, "(0)"); ok && country != "" && country != italy {
 		number = country + rest
 	}
-	return strings.NewReplacer("(", "", ")", "").Replace(number)
+	return parenthesesRemover.Replace(number)
 }
+
+var parenthesesRemover = strings.NewReplacer("(", "", ")", "")
 
 // trimApostrophe removes the mark with which spreadsheets, and our own CSV files, keep a number as text.
 func trimApostrophe(text string) string { return strings.TrimPrefix(text, "'") }
