@@ -82,9 +82,10 @@ var (
 	ErrAppStateNotReady = codes.AppStateNotReady.New("the account is not in sync with its phone")
 	// ErrKeyReused means that the idempotency key was already used with a different body.
 	ErrKeyReused = codes.KeyReused.New("idempotency key was used for another message")
-	// ErrOverloaded means that the node has too many sends to start another in time. Nothing was stored or sent.
+	// ErrOverloaded means that the node has too many sends to start another in time. Nothing was stored or sent. The message has no
+	// punctuation that would make Sanitize search it, because a rejection must be cheap.
 	ErrOverloaded = codes.ServerBusy.NewWithMessage("the node is overloaded",
-		"The account's node is overloaded; retry after Retry-After, or queue the message with POST /outbox")
+		"The account's node is overloaded; retry after Retry-After, or queue the message in the outbox")
 	// ErrBusy means that the account's send queue is full.
 	ErrBusy = codes.SessionBusy.NewWithMessage("too many messages are queued for this account",
 		"Too many messages are queued for this account; retry")

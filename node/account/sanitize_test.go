@@ -3,6 +3,8 @@ package account
 import (
 	"strings"
 	"testing"
+
+	"session-manager/node/codes"
 )
 
 func TestSanitizeKeepsTheCauseAndHidesTheDeployment(t *testing.T) {
@@ -47,5 +49,12 @@ func TestSanitizeKeepsTheCauseAndHidesTheDeployment(t *testing.T) {
 		if got := Sanitize(text); got != text {
 			t.Errorf("Sanitize(%q) = %q, want no change", text, got)
 		}
+	}
+}
+
+func TestOverloadMessageNeedsNoSearch(t *testing.T) {
+	_, message := codes.Of(ErrOverloaded)
+	if allocs := testing.AllocsPerRun(100, func() { Sanitize(message) }); allocs > 0 {
+		t.Errorf("sanitizing %q takes %v allocations", message, allocs)
 	}
 }
