@@ -76,7 +76,7 @@ func (a *Account) TryAcquire() bool {
 	defer a.limit.mu.Unlock()
 
 	a.holder = fair.Holder{Key: busyKey, Account: a.id}
-	if a.isQuiet {
+	if a.isQuiet || a.state == paused { // a message that has begun can no longer be rejected
 		a.holder.Key = ""
 	}
 	if !a.limit.slots.TryAcquire(a.holder, 1) {

@@ -167,3 +167,21 @@ func TestPausedMessageNeedsASlotAgain(t *testing.T) {
 		}
 	})
 }
+
+func TestPausedMessageGoesAheadOfNewOnes(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		n := newNode()
+		begun := n.Account(1000)
+		begun.TryAcquire()
+		begun.Pause()
+		n.offer(10*capacity, 5*time.Second)
+
+		before := n.sent.Load()
+		Resume(WithAccount(t.Context(), begun))
+		if ahead := n.sent.Load() - before; ahead > 8 {
+			t.Errorf("it waited for %d messages", ahead)
+		}
+		begun.Release()
+		n.requests.Wait()
+	})
+}
