@@ -42,7 +42,11 @@ func (a *Account) Enter(patience time.Duration) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
+	isQuiet := a.pending == 0 && !now.Before(a.quietAt)
 	wait := l.estimateWait(now, a.pending+1)
+	if l.isFull(now) && !isQuiet {
+		wait = fullWait
+	}
 	if wait >= overloadWait {
 		l.overloadedAt = now
 	}
@@ -52,7 +56,7 @@ func (a *Account) Enter(patience time.Duration) bool {
 
 	if a.pending == 0 {
 		a.busySince = now
-		a.isQuiet = !now.Before(a.quietAt)
+		a.isQuiet = isQuiet
 	}
 	a.pending++
 	l.pending++

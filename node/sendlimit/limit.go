@@ -15,6 +15,10 @@ const (
 	overloadWait = 10 * time.Second
 	// overloadMemory is how long it then stays so. That covers a scrape of the metrics, and the pauses between waves of retries.
 	overloadMemory = 30 * time.Second
+	// burstTime is how long a new line may grow beyond maxPending, so that a single burst can use all connections.
+	burstTime = 2 * time.Second
+	// fullWait is the wait in a full line. It is too long for any request, but not for an outbox item, which holds no connection.
+	fullWait = 24 * time.Hour
 )
 
 // DefaultSlots returns the number of slots for this machine. They fill SQLite's group commits, and keep the CPUs busy while Postgres commits.
@@ -22,7 +26,8 @@ func DefaultSlots() int { return max(128, 16*runtime.GOMAXPROCS(0)) }
 
 // Limit holds a node's slots. It is safe for concurrent use.
 type Limit struct {
-	slots *fair.Pool
+	slots      *fair.Pool
+	maxPending int
 
 	mu           sync.Mutex // guards the fields below, and those of each Account
 	pending      int        // sends between Enter and Leave
@@ -32,8 +37,10 @@ type Limit struct {
 	finished     throughput
 }
 
-// New returns a Limit with the given number of slots.
-func New(slots int) *Limit { return &Limit{slots: fair.NewPool(int64(slots))} }
+// New returns a Limit with the given number of slots. Busy accounts can't join a line of maxPending sends; 0 means no such limit.
+func New(slots, maxPending int) *Limit {
+	return &Limit{slots: fair.NewPool(int64(slots)), maxPending: maxPending}
+}
 
 // IsOverloaded reports whether a new send has recently had to expect a long wait.
 func (l *Limit) IsOverloaded() bool {
@@ -47,6 +54,11 @@ func (l *Limit) Waiting() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.waiting
+}
+
+// isFull reports whether more sends would take the connections that probes and quiet accounts need. The caller holds mu.
+func (l *Limit) isFull(now time.Time) bool {
+	return l.maxPending > 0 && l.pending >= l.maxPending && l.waiting > 0 && now.Sub(l.waitingSince) >= burstTime
 }
 
 // estimateWait returns how long the nth pending send of an account will wait, or 0 if that is unknown. Each round serves every waiting

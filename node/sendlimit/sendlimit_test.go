@@ -2,6 +2,7 @@ package sendlimit
 
 import (
 	"context"
+	"math"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -32,7 +33,7 @@ type sender struct {
 }
 
 func newNode() *node {
-	n := &node{Limit: New(8), cpu: make(chan struct{}, 1)}
+	n := &node{Limit: New(8, 0), cpu: make(chan struct{}, 1)}
 	for id := range int64(200) {
 		n.accounts = append(n.accounts, n.sender(id+1))
 	}
@@ -135,7 +136,7 @@ func TestStalledDatabaseIsNoOverload(t *testing.T) {
 
 func TestPausedMessageNeedsASlotAgain(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		l := New(1)
+		l := New(1, 0)
 		first := l.Account(1)
 		second := l.Account(2)
 		ctx, cancel := context.WithTimeout(WithAccount(t.Context(), first), 10*time.Second)
@@ -182,6 +183,30 @@ func TestPausedMessageGoesAheadOfNewOnes(t *testing.T) {
 			t.Errorf("it waited for %d messages", ahead)
 		}
 		begun.Release()
+		n.requests.Wait()
+	})
+}
+
+func TestFullLineRejectsOnlyRequestsOfBusyAccounts(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		n := newNode()
+		n.maxPending = 5 * capacity
+		n.offer(10*capacity, time.Second)
+		if got := n.rejected.Load(); got > 0 {
+			t.Errorf("%d sends of a burst were rejected", got)
+		}
+
+		time.Sleep(burstTime)
+		busy := n.accounts[0]
+		if busy.Enter(patience) || !n.IsOverloaded() {
+			t.Error("want a rejection and an overloaded node")
+		}
+		if !busy.Enter(math.MaxInt64) {
+			t.Error("an outbox item was rejected")
+		}
+		if !n.Account(1000).Enter(patience) {
+			t.Error("a quiet account was rejected")
+		}
 		n.requests.Wait()
 	})
 }

@@ -51,6 +51,7 @@ type Config struct {
 	ProxyGuard       netguard.Guard     // restricts the addresses of tenants' proxies
 	FileGuard        netguard.Guard     // restricts the URLs from which files are fetched for callers
 	SendPace         time.Duration      // minimum interval between an account's messages; 0 disables pacing
+	MaxPendingSends  int                // sends that may wait on an overloaded node; 0 is unlimited
 	WebVersion       webversion.Version // WhatsApp Web version set by an operator; defaults to the latest known
 	Versions         webversion.Store   // persists the last version that worked; optional
 	LoginRate        int                // logins per second with a new version after WhatsApp rejected the old one; 0 is unlimited
@@ -107,7 +108,7 @@ func NewEngine(cfg Config) (*Engine, error) {
 	}
 	node := &conn.Node{
 		Guard: cfg.ProxyGuard, PublicURL: cfg.PublicURL, KeepAlives: conn.NewKeepAliveSchedule(), CountMessages: cfg.CountMessages,
-		Sends: sendlimit.New(sendlimit.DefaultSlots()),
+		Sends: sendlimit.New(sendlimit.DefaultSlots(), cfg.MaxPendingSends),
 	}
 	files, err := media.NewShared(node, media.Config{
 		Dir: cfg.Dir, Spool: cfg.Spool, MaxSize: cfg.MaxFileSize, CacheSize: cfg.CacheSize, Guard: cfg.FileGuard, Converters: cfg.Converters,

@@ -12,7 +12,7 @@ import (
 
 // pairWithOneSlot starts a session on a node with a single slot for sends, and returns another account that competes for it.
 func (fx *fixture) pairWithOneSlot(acct *fakeAccount) (*Session, *sendlimit.Account) {
-	fx.engine.node.Sends = sendlimit.New(1)
+	fx.engine.node.Sends = sendlimit.New(1, 0)
 	return fx.pair(acct), fx.engine.node.Sends.Account(999)
 }
 
