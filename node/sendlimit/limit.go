@@ -56,7 +56,7 @@ func (l *Limit) Waiting() int {
 	return l.waiting
 }
 
-// isFull reports whether more sends would take the connections that probes and quiet accounts need. The caller holds mu.
+// isFull reports whether more sends would take the connections or the memory that others need. The caller holds mu.
 func (l *Limit) isFull(now time.Time) bool {
 	return l.maxPending > 0 && l.pending >= l.maxPending && l.waiting > 0 && now.Sub(l.waitingSince) >= burstTime
 }

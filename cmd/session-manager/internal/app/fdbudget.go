@@ -108,7 +108,3 @@ func (o Options) connLimits(total int, isTLS bool) listener.Limits {
 	}
 	return listener.Limits{Max: total, PerSource: perSource, TLS: isTLS}
 }
-
-// maxPendingSends returns how many sends may wait on an overloaded node. Each holds a connection, and a load balancer needs some more for
-// its probes and for other requests.
-func (d fdBudget) maxPendingSends() int { return d.public * 3 / 4 }

@@ -5,10 +5,15 @@ import (
 	"errors"
 	"time"
 
+	"session-manager/cmd/session-manager/internal/memory"
 	"session-manager/node/cluster/health"
 )
 
-const overloadInterval = 2 * time.Second
+const (
+	overloadInterval = 2 * time.Second
+	// pendingSendSize is the memory of a waiting send: mostly its goroutine's stack and its connection's buffers.
+	pendingSendSize = 100 << 10
+)
 
 var errOverloaded = errors.New("sends arrive faster than it can send them, so they wait or get SERVER_BUSY")
 
@@ -21,4 +26,14 @@ func (a *app) monitorOverload(ctx context.Context) {
 		}
 		a.leaser.RecordCheck(health.Overload, time.Now(), err)
 	})
+}
+
+// maxPendingSends returns how many sends may wait on an overloaded node. They must leave connections for a load balancer's probes and for
+// other requests, and memory for the accounts.
+func (a *app) maxPendingSends() int {
+	limit := a.fds.public * 3 / 4
+	if hard, _ := memory.Read(); hard.Limit > 0 {
+		limit = min(limit, int(hard.Limit/2/pendingSendSize))
+	}
+	return limit
 }
