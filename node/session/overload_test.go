@@ -41,6 +41,9 @@ func TestSendWithoutASlotStoresNothing(t *testing.T) {
 	}
 
 	retry := fx.sendWhileFull(s, keyedText("second", "second"))
+	if _, err := s.Send(ctx, keyedText("third", "third")); !errors.Is(err, account.ErrOverloaded) {
+		t.Errorf("behind a waiting send: got %v, want ErrOverloaded", err)
+	}
 	other.Release()
 	fx.must(<-retry)
 }

@@ -10,6 +10,10 @@ import (
 	"session-manager/node/account"
 )
 
+// workTime is kept free for an overloaded node's own work on a message. Without it, a message that gets its slot at the last moment would
+// time out with an unknown outcome.
+const workTime = 3 * time.Second
+
 // errOverloaded is also ErrBusy, because it means the same for a retry: this request did nothing.
 var errOverloaded = fmt.Errorf("%w: %w", account.ErrOverloaded, account.ErrBusy)
 
@@ -21,12 +25,17 @@ func (p *pipeline) patience(ctx context.Context) time.Duration {
 	return timeToWait(ctx)
 }
 
+// blameOverload replaces ErrBusy while the node has a line, because that has made the account's earlier messages slow.
+func (s *Sender) blameOverload(err error) error {
+	if errors.Is(err, account.ErrBusy) && s.conn.Node.Sends.Waiting() > 0 {
+		return fmt.Errorf("%w: %w", account.ErrOverloaded, err)
+	}
+	return err
+}
+
 // lockWithSlot acquires the send lock, and then one of the node's slots.
 func (s *Sender) lockWithSlot(ctx context.Context) error {
 	if err := s.Lock(ctx); err != nil {
-		if errors.Is(err, account.ErrBusy) && s.conn.Node.Sends.Waiting() > 0 {
-			return errOverloaded // the account's earlier messages were slow because of the node
-		}
 		return err
 	}
 
@@ -45,7 +54,7 @@ func (s *Sender) acquireSlot(ctx context.Context) error {
 
 	ctx, stop := s.conn.UntilStop(ctx)
 	defer stop()
-	ctx, cancel := s.conn.WaitContext(ctx)
+	ctx, cancel := context.WithTimeout(ctx, timeToWait(ctx)-workTime)
 	defer cancel()
 
 	if s.conn.Sends.Acquire(ctx) != nil {

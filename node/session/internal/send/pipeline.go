@@ -83,7 +83,7 @@ func (s *Sender) Run(ctx context.Context, job Job) (err error) {
 	defer func() { p.request.End(err) }()
 
 	if err := p.send(ctx); err != nil {
-		return job.Carrier.Explain(ctx, err)
+		return job.Carrier.Explain(ctx, s.blameOverload(err))
 	}
 	return nil
 }
