@@ -176,6 +176,10 @@ func dedupePairs(pairs []wastore.LIDMapping) []wastore.LIDMapping {
 	return kept
 }
 
+// maxSharedPairs is the longest list that joins a shared commit, whose time limit long lists would use up. A busy account looks up several
+// recipients at once, and a commit for each such lookup would hold up all sends.
+const maxSharedPairs = 16
+
 func (s *LIDStore) putPairs(ctx context.Context, mappings []wastore.LIDMapping) error {
 	var fresh []wastore.LIDMapping
 	for _, m := range mappings {
@@ -205,7 +209,7 @@ func (s *LIDStore) putPairs(ctx context.Context, mappings []wastore.LIDMapping) 
 	}
 
 	transact := s.guard.TransactRaw
-	if len(lids) == 1 { // long lists would use up the time limit of a shared commit
+	if len(lids) <= maxSharedPairs {
 		transact = s.guard.TransactShared
 	}
 
