@@ -4,9 +4,9 @@
 // An account sends one message at a time. That message needs a slot while the node works on it:
 //
 //	Enter     the request has arrived; it is rejected if its turn would come too late
-//	          lookup, upload, pace, and the account's earlier messages
+//	          upload, pace, and the account's earlier messages
 //	Acquire   ─┐ checks
-//	Pause     ─┘ a query for devices or keys has left for WhatsApp
+//	Pause     ─┘ a query for the number, devices or keys has left for WhatsApp
 //	Resume    ─┐ encryption and the commit
 //	Pause     ─┘ the message has left
 //	Release   WhatsApp has acknowledged it

@@ -2,6 +2,7 @@ package sendlimit
 
 import (
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 
@@ -90,12 +91,21 @@ func (t *throughput) add(now time.Time) {
 	bucket.count++
 }
 
-// best returns the highest recent count. With an average, a short stall would reject sends that can still succeed.
-func (t *throughput) best(now time.Time) (count int) {
+// best returns the average of the better half of the recent seconds. Sends finish in waves, so the best second would promise too much, and
+// with an average of all, a short stall would reject sends that can still succeed.
+func (t *throughput) best(now time.Time) int {
+	counts := make([]int, 0, len(t))
 	for _, bucket := range t {
 		if now.Unix()-bucket.second < int64(len(t)) {
-			count = max(count, bucket.count)
+			counts = append(counts, bucket.count)
 		}
 	}
-	return count
+	slices.Sort(counts)
+
+	better := counts[len(counts)/2:]
+	sum := 0
+	for _, count := range better {
+		sum += count
+	}
+	return sum / max(1, len(better))
 }

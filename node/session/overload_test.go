@@ -48,6 +48,22 @@ func TestSendWithoutASlotStoresNothing(t *testing.T) {
 	fx.must(<-retry)
 }
 
+func TestSendBehindALineLooksUpItsRecipientInItsTurn(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t)
+	s, other := fx.pairWithOneSlot(newFakeAccount(t))
+	fx.must(other.Acquire(t.Context()))
+	first := fx.sendWhileFull(s, textTo(friend, "hello"))
+
+	const unregistered = "5491100009999"
+	if _, err := s.Send(nearDeadline{testContext(t)}, textTo(unregistered, "hello")); !errors.Is(err, account.ErrOverloaded) {
+		t.Errorf("got %v, want ErrOverloaded instead of the result of a lookup", err)
+	}
+
+	other.Release()
+	fx.must(<-first)
+}
+
 func TestHandoverDoesNotWaitForASlot(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t)

@@ -158,6 +158,8 @@ func (c *Conn) SameConnection(client *whatsmeow.Client, since time.Time) bool {
 // WaitReady waits until the session is READY again. It gives up when ctx or the session ends and, unless persist is set, as soon as the
 // session is known not to be READY.
 func (c *Conn) WaitReady(ctx context.Context, persist bool) bool {
+	c.Sends.Pause()
+
 	for {
 		c.mu.Lock()
 		if c.changed == nil {

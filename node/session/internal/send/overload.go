@@ -25,6 +25,17 @@ func (p *pipeline) patience(ctx context.Context) time.Duration {
 	return timeToWait(ctx)
 }
 
+// joinLine takes the message's turn early if the node has a line. Otherwise the lookups of all waiting messages would run at once, and
+// crowd out the messages that have a slot. A message with a pace or a file takes its turn last, because it has other waits.
+func (p *pipeline) joinLine(ctx context.Context) error {
+	if !p.isLight || p.recipient.message.Forward != nil || p.sender.MinInterval() > 0 || p.sender.conn.Node.Sends.Waiting() == 0 {
+		return nil
+	}
+
+	p.request.Suspend()
+	return p.waitForTurn(ctx)
+}
+
 // blameOverload replaces ErrBusy while the node has a line, because that has made the account's earlier messages slow.
 func (s *Sender) blameOverload(err error) error {
 	if errors.Is(err, account.ErrBusy) && s.conn.Node.Sends.Waiting() > 0 {

@@ -93,6 +93,7 @@ func (p *pipeline) send(ctx context.Context) (err error) {
 	defer p.endTurn()
 
 	for _, step := range []func(context.Context) error{
+		p.joinLine,
 		p.recognizeRetry,
 		p.checkSuspension,
 		p.checkStorage,

@@ -19,6 +19,10 @@ func (p *pipeline) checkPace(ctx context.Context) error {
 
 // waitForTurn waits until the account's pace allows the message, and acquires the send lock and one of the node's slots.
 func (p *pipeline) waitForTurn(ctx context.Context) (err error) {
+	if p.hasTurn {
+		return nil
+	}
+
 	p.sender.awaitName(ctx)
 	if p.isPaced() {
 		err = p.sender.lockInTurn(ctx, p.turnRequest(ctx))

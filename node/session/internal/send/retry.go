@@ -84,7 +84,6 @@ func (d *delivery) run(ctx context.Context) (account.Sent, error) {
 			return account.Sent{}, d.explainGroupError(ctx, d.finalError(res))
 		default: // the connection broke; resending under the same ID is safe whether or not this attempt arrived
 			d.maybeSent = d.maybeSent || res.stored
-			d.sender.conn.Sends.Pause()
 			if n > 1 { // give the session time to notice the broken connection
 				select {
 				case <-ctx.Done():
