@@ -8769,7 +8769,7 @@ components:
             - `OUTCOME_UNKNOWN` (504): The request may have succeeded; repeat it, with the same `Idempotency-Key` for a message
             - `NOT_OWNER` (421): Used only between nodes: this node doesn't own the account
             - `NOT_READY` (503): The node is starting, or temporarily can't serve requests
-            - `SERVER_BUSY` (503): The node is at its limit for this kind of request
+            - `SERVER_BUSY` (503): The node is overloaded, or at its limit for this kind of request
             - `NODE_FULL` (503): The node is short of memory, or has reached `--max-sessions`
             - `TOO_MANY_UNPAIRED` (503): Too many accounts are waiting to be linked (`--max-unpaired`)
             - `ETCD_REFUSES` (503): etcd is rejecting writes; `/readyz` shows the cause

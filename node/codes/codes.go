@@ -83,7 +83,7 @@ var (
 		"Used only between nodes: this node doesn't own the account")
 	NotReady   = add("NOT_READY", 503, "This node is starting; retry", "The node is starting, or temporarily can't serve requests")
 	ServerBusy = add("SERVER_BUSY", 503, "Too many concurrent requests of this kind; retry",
-		"The node is at its limit for this kind of request")
+		"The node is overloaded, or at its limit for this kind of request")
 	NodeFull = add("NODE_FULL", 503,
 		"The account's node is full (memory or --max-sessions); retry, and another node takes the account if one has room",
 		"The node is short of memory, or has reached `--max-sessions`")

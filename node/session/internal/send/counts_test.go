@@ -20,6 +20,7 @@ func TestOverviewCountsAMessageOnce(t *testing.T) {
 		"replayed":               {replayed: true},
 		"failed":                 {err: account.ErrNotOnWhatsApp, want: account.MessageCounts{Failed: 1}},
 		"failed in the outbox":   {outboxID: "out_1", err: account.ErrNotOnWhatsApp},
+		"overloaded":             {err: errOverloaded},
 		"paced":                  {err: &account.PacedError{}},
 		"left to the next owner": {err: ownership.ErrHandedOver},
 		"fenced":                 {err: ownership.ErrFenced},

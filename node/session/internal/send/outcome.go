@@ -36,6 +36,7 @@ var outcomes = []struct {
 	{account.ErrOptedOut, "opted_out"}, {account.ErrOutboxItemGone, "withdrawn"}, {account.ErrStorageFull, "storage_full"},
 	{account.ErrAccountSuspended, "account_suspended"},
 	{account.ErrNoResponse, "no_answer"}, {account.ErrKeyReused, "key_reused"},
+	{account.ErrOverloaded, "overloaded"},
 	{account.ErrStoreFailed, "store_failed"}, {account.ErrStoreUnavailable, "store_unavailable"}, {account.ErrBusy, "busy"},
 	{account.ErrIndexing, "busy"}, {account.ErrBotPaused, "bot_paused"},
 	{sendrules.ErrAwaitingCopy, "opted_out"}, {sendrules.ErrNoCopy, "opted_out"},
@@ -90,7 +91,7 @@ func (p *pipeline) counts(label string) account.MessageCounts {
 		if p.earlier != Complete && !p.sent.Replayed {
 			return account.MessageCounts{Sent: 1}
 		}
-	case "unknown", "fenced", "lease_lost", "moved", outcomePaced: // the router or the caller repeats the request
+	case "unknown", "fenced", "lease_lost", "moved", "overloaded", outcomePaced: // the router or the caller repeats the request
 	case "bot_paused": // the caller has asked for this
 	default:
 		if !p.fromOutbox { // an item of the outbox is retried, and counts when it has failed for good
