@@ -12,6 +12,6 @@
 //	Release   WhatsApp has acknowledged it
 //	Leave
 //
-// Busy accounts take turns, within one share of a fair.Pool. A quiet account has a share of its own, and therefore goes first. An account is
-// quiet if it has been idle for as long as it was busy before, so the rule needs no rate that would depend on the machine.
+// Busy accounts take turns, within one share of a fair.Pool. A quiet account has a share of its own, and therefore goes first. An account
+// is quiet if it has been idle for as long as it was busy before, so the rule needs no rate that would depend on the machine.
 package sendlimit

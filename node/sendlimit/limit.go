@@ -22,7 +22,7 @@ const (
 	fullWait = 24 * time.Hour
 )
 
-// DefaultSlots returns the number of slots for this machine. They fill SQLite's group commits, and keep the CPUs busy while Postgres commits.
+// DefaultSlots returns this machine's number of slots. They fill SQLite's group commits, and keep the CPUs busy while Postgres commits.
 func DefaultSlots() int { return max(128, 16*runtime.GOMAXPROCS(0)) }
 
 // Limit holds a node's slots. It is safe for concurrent use.
