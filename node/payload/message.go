@@ -41,6 +41,7 @@ type Message struct {
 
 	AddedOption string `json:"added_option,omitempty"` // what an edit adds to a poll; such an edit has no other content
 
+	AutoReply   bool        `json:"auto_reply,omitempty"`   // the phone's greeting or away message, which isn't a person's answer
 	Broadcast   bool        `json:"broadcast,omitempty"`    // one recipient's copy of the account's message to a broadcast list
 	FullHistory bool        `json:"full_history,omitempty"` // imported at linking, in a full import or possibly for the second time
 	HistoryAck  account.Ack `json:"history_ack,omitempty"`  // the delivery status of the account's message when it was imported
