@@ -29,6 +29,8 @@ type fixture struct {
 	ana      string // number of a phone that chats with the accounts and is not linked to any
 
 	operations *sync.Map // if not nil, records the IDs of the OpenAPI operations that the test requests
+
+	lastChunk uint32 // the number of the last chunk of shareChunk
 }
 
 // waitCtx returns a context for one operation or wait. Its timeout is generous, because it only delays a failing test.

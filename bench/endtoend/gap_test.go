@@ -60,8 +60,9 @@ func (f *gapFixture) write(from, text string) string {
 func (f *gapFixture) shareLastChunk() {
 	f.t.Helper()
 	last := &waHistorySync.HistorySync{
-		SyncType: waHistorySync.HistorySync_RECENT.Enum(), ChunkOrder: new(uint32(9)), Progress: new(uint32(100)),
+		SyncType: waHistorySync.HistorySync_RECENT.Enum(), ChunkOrder: new(f.lastChunk + 1), Progress: new(uint32(100)),
 	}
+	f.lastChunk = 0
 	f.must(f.Emulator.ShareHistory(waitCtx(f.t), f.own, last))
 }
 

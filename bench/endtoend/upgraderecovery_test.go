@@ -164,6 +164,7 @@ func importedText(id, text string, at time.Time) *waHistorySync.HistorySyncMsg {
 // shareChunk makes the account's phone send a chunk of recent history.
 func (f *outboxFixture) shareChunk(order uint32, chats importedChats) {
 	f.t.Helper()
+	f.lastChunk = order
 	chunk := &waHistorySync.HistorySync{SyncType: waHistorySync.HistorySync_RECENT.Enum(), ChunkOrder: &order}
 	for number, messages := range chats {
 		chunk.Conversations = append(chunk.Conversations, &waHistorySync.Conversation{ID: new(number + "@s.whatsapp.net"), Messages: messages})

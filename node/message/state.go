@@ -1,6 +1,7 @@
 package message
 
 import (
+	"cmp"
 	"slices"
 
 	"session-manager/node/account"
@@ -31,6 +32,11 @@ func Fold(m *Stored, related []*Stored) State {
 		if c.Entry.Name == account.EventEdited {
 			s.applyEdit(c)
 		}
+	}
+
+	// A missed vote or reaction may have been stored after the live one that replaces it.
+	if slices.ContainsFunc(changes, func(c *Stored) bool { return c.Missed }) {
+		slices.SortStableFunc(changes, func(a, b *Stored) int { return cmp.Compare(b.Entry.At.Unix(), a.Entry.At.Unix()) })
 	}
 
 	reacted := make(authors)

@@ -58,3 +58,5 @@ func (acct *fakeAccount) PutQuestion(_ context.Context, chat string, q account.Q
 	acct.update(func() { acct.questions[chat] = q })
 	return nil
 }
+
+func (acct *fakeAccount) HasAsked() bool { return true }

@@ -35,6 +35,8 @@ type fixture struct {
 	emu      *emulator.Emulator
 	engine   *Engine
 	registry *prometheus.Registry
+
+	recentChunks uint32 // the number of the last chunk of shareRecent
 }
 
 func newFixture(t *testing.T) *fixture {

@@ -36,11 +36,12 @@ func oldChat(number string, messages ...*waWeb.WebMessageInfo) *waHistorySync.Co
 	return chat
 }
 
-// shareRecent makes the phone send a chunk of recent history. progress is a percentage, and also orders the chunks.
+// shareRecent makes the phone send a chunk of recent history. progress is a percentage.
 func (fx *fixture) shareRecent(progress uint32, list ...*waHistorySync.Conversation) {
 	fx.t.Helper()
+	fx.recentChunks++
 	fx.must(fx.emu.ShareHistory(mine, &waHistorySync.HistorySync{
-		SyncType: waHistorySync.HistorySync_RECENT.Enum(), ChunkOrder: &progress, Progress: &progress, Conversations: list,
+		SyncType: waHistorySync.HistorySync_RECENT.Enum(), ChunkOrder: new(fx.recentChunks), Progress: &progress, Conversations: list,
 	}))
 }
 

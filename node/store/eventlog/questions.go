@@ -65,6 +65,13 @@ func (qs *Questions) Question(chat ...string) (latest account.Question) {
 	return latest
 }
 
+// HasAsked reports whether any chat has had an open question since Restore.
+func (qs *Questions) HasAsked() bool {
+	qs.mu.Lock()
+	defer qs.mu.Unlock()
+	return qs.questions != nil
+}
+
 // EndQuestion closes the open question in a chat, given all of the chat's addresses, because the account has sent a
 // later message there. It fails with ErrStoreUnavailable.
 func (qs *Questions) EndQuestion(ctx context.Context, chat ...string) error {

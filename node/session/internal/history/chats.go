@@ -32,7 +32,7 @@ const maxChatStates = 5 * maxOldMessages
 func (im *Importer) storeChats(ctx context.Context, client *whatsmeow.Client, states map[types.JID]ChatState, old []oldMessage) error {
 	subjects, lastIncoming := make(map[string]string), make(map[types.JID]time.Time)
 	for _, m := range old {
-		info := m.info
+		info := m.Info
 		state := states[info.Chat]
 		if state.Subject != "" {
 			subjects[info.Chat.String()] = state.Subject

@@ -2,8 +2,6 @@ package history
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"hash/crc32"
 
 	wastore "go.mau.fi/whatsmeow/store"
@@ -25,23 +23,16 @@ func (c cutoffs) excludes(m *types.MessageInfo) bool {
 	return ok && m.Timestamp.Unix() <= cutoff
 }
 
-// cutoffsKey differs for each link, because the phone then sends its history again.
-func cutoffsKey(device *wastore.Device) string {
-	return fmt.Sprint("history cutoffs ", device.RegistrationID)
-}
-
 // cutoffs returns the cutoffs of the device's earlier chunks, which another owner may have imported.
 func (rs records) cutoffs(ctx context.Context, device *wastore.Device) (cutoffs, error) {
 	c := make(cutoffs)
-	stored, _, err := rs.store.StoredSend(ctx, cutoffsKey(device))
-	_ = json.Unmarshal([]byte(stored.MessageID), &c) // fails if there is no record
+	err := rs.getOfLink(ctx, device, "cutoffs", &c)
 	return c, err
 }
 
 func (rs records) putCutoffs(ctx context.Context, device *wastore.Device, c cutoffs) error {
-	text, err := json.Marshal(c)
-	if err != nil || len(c) == 0 {
-		return err
+	if len(c) == 0 {
+		return nil
 	}
-	return rs.set(ctx, cutoffsKey(device), string(text))
+	return rs.setOfLink(ctx, device, "cutoffs", c)
 }

@@ -2,27 +2,29 @@ package history
 
 import (
 	"bytes"
-	"cmp"
 	"context"
-	"fmt"
-	"io"
 	"slices"
 	"time"
 
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/proto/waE2E"
 	"go.mau.fi/whatsmeow/proto/waWeb"
-	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/types"
-	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/fair"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/receive"
 )
 
-// Chunks arrive newest first, but receivers need the messages of a gap oldest first. So the import of a recent chunk leaves those messages
-// out, and holds the chunk: its announcement and its file stay. After the last chunk, those with missed messages are read again in reverse.
+// Chunks arrive newest first, but receivers need the messages of a gap oldest first. So the import of a recent chunk passes those messages
+// to receive.Missed, and holds the chunk: its announcement and its file stay until the messages are stored.
+
+// Beyond these limits, missed messages are stored without waiting for older ones.
+const (
+	maxHeldBytes = 32 << 20
+	maxHeldTime  = account.MaxRecoveryWait - time.Minute // so that the outbox resumes after their opt-outs
+)
 
 // recovery is what one connection knows about the gap. The next connection rebuilds it from the stored announcements.
 type recovery struct {
@@ -33,10 +35,17 @@ type recovery struct {
 	missed   *receive.Missed
 	incoming map[types.JID]int // the number of missed incoming messages in each chat
 
-	held    []*importedChunk
-	hasLast bool      // the last recent chunk has been read
-	readAt  time.Time // when the latest chunk was read, or else when the connection began
-	timer   *time.Timer
+	sequence  chunkSequence
+	held      []*importedChunk
+	heldBytes int
+	beganAt   time.Time
+	readAt    time.Time // when the latest chunk was read, or else beganAt
+	timer     *time.Timer
+}
+
+// hasAll reports whether no more chunks are expected.
+func (r *recovery) hasAll() bool {
+	return r.gap.State == account.GapRecovered || r.sequence.isComplete()
 }
 
 // DelaysOutbox reports whether the outbox must wait, because the gap may have an opt-out that hasn't been applied.
@@ -69,11 +78,18 @@ func (im *Importer) loadRecovery(connCtx context.Context, client *whatsmeow.Clie
 	if err != nil {
 		return err
 	}
+	var sequence chunkSequence
+	if gap.State == account.GapIncomplete {
+		if err := im.requester.records.getOfLink(connCtx, client.Store, "sequence", &sequence); err != nil {
+			return err
+		}
+	}
+
 	im.recovery = &recovery{
 		conn: im.conn, connCtx: connCtx, gap: gap,
 		keywords: im.receiver.ImportedKeywords(gap.OptOutsSince),
 		missed:   im.receiver.NewMissed(client, gap),
-		incoming: make(map[types.JID]int), hasLast: gap.State == account.GapRecovered, readAt: time.Now(),
+		incoming: make(map[types.JID]int), sequence: sequence, beganAt: time.Now(), readAt: time.Now(),
 	}
 	if gap.State != account.GapRecovering {
 		im.releaseOutbox(connCtx)
@@ -93,15 +109,17 @@ func (r *recovery) reads(chunk *waE2E.HistorySyncNotification) bool {
 	return r.gap.State != "" && (kind == waE2E.HistorySyncType_INITIAL_BOOTSTRAP || kind == waE2E.HistorySyncType_RECENT)
 }
 
-// scan makes a visitor show the messages of a chunk to the recovery, and import only those that aren't recovered.
-func (r *recovery) scan(ctx context.Context, client *whatsmeow.Client, c *importedChunk, visitor *Visitor) {
+// scan makes a visitor add the messages that concern the gap to wanted, and import only those that aren't recovered.
+func (r *recovery) scan(client *whatsmeow.Client, visitor *Visitor, wanted *messageHeap) {
 	importOld := visitor.Message
 	visitor.Message = func(chat types.JID, source *waWeb.WebMessageInfo) error {
 		m, err := client.ParseWebMessage(chat, source)
 		if err != nil || r.conn.Discards(chat) {
 			return nil
 		}
-		c.hasMissed = c.hasMissed || r.missed.Wants(m)
+		if r.missed.Wants(m) {
+			wanted.add(m)
+		}
 		if m.Message == nil {
 			return nil
 		}
@@ -112,7 +130,7 @@ func (r *recovery) scan(ctx context.Context, client *whatsmeow.Client, c *import
 			if !m.Info.IsFromMe {
 				r.incoming[chat]++
 			}
-			return r.missed.Scan(ctx, m)
+			return nil
 		case r.gap.Covers(written) && written.After(r.gap.From): // it is too old
 			r.gap.HasLoss = true
 		}
@@ -124,16 +142,21 @@ func (r *recovery) scan(ctx context.Context, client *whatsmeow.Client, c *import
 	}
 }
 
-// nextChunk is like Store.NextChunk, but skips the held chunks. It updates their announcements, which a reupload replaces.
+// holdMessages passes on the messages that scan has found in a chunk.
+func (r *recovery) holdMessages(ctx context.Context, c *importedChunk, wanted *messageHeap) error {
+	rank, _ := rankOf(c.announcement)
+	size, err := r.missed.Hold(ctx, rank, wanted.oldestFirst())
+	r.heldBytes += size
+	r.gap.HasLoss = r.gap.HasLoss || wanted.added > len(wanted.all)
+	return err
+}
+
+// nextChunk is like Store.NextChunk, but skips the held chunks.
 func (im *Importer) nextChunk(ctx context.Context, after []byte) (key, announcement []byte, err error) {
 	for ; ; after = key {
 		key, announcement, err = im.store.NextChunk(ctx, after)
-		i := slices.IndexFunc(im.recovery.held, func(c *importedChunk) bool { return bytes.Equal(c.key, key) })
-		if err != nil || i < 0 {
+		if err != nil || !slices.ContainsFunc(im.recovery.held, func(c *importedChunk) bool { return bytes.Equal(c.key, key) }) {
 			return key, announcement, err
-		}
-		if err := proto.Unmarshal(announcement, im.recovery.held[i].announcement); err != nil {
-			return nil, nil, err
 		}
 	}
 }
@@ -143,12 +166,16 @@ func (im *Importer) hold(ctx context.Context, client *whatsmeow.Client, c *impor
 	r := im.recovery
 	r.held = append(r.held, c)
 	r.readAt = time.Now()
-	r.hasLast = r.hasLast || c.announcement.GetSyncType() == waE2E.HistorySyncType_RECENT && c.announcement.GetProgress() == 100
+	r.sequence.add(c.announcement)
+	r.gap.HasLoss = r.gap.HasLoss || c.isLost
 
-	if !r.hasLast {
-		return nil
+	switch {
+	case r.hasAll():
+		return im.endRecovery(ctx, client)
+	case r.heldBytes > maxHeldBytes:
+		return im.storeMissed(ctx)
 	}
-	return im.endRecovery(ctx, client)
+	return nil
 }
 
 // watchGap ends the recovery if no more chunks can be expected. Until then, it has the Importer run again at that time. hasReadAll is
@@ -164,36 +191,37 @@ func (im *Importer) watchGap(ctx context.Context, client *whatsmeow.Client, hasR
 	if !hasReadAll {
 		patience = account.MaxRecoveryWait
 	}
-	if left := patience - time.Since(r.readAt); left > 0 && !r.hasLast {
-		r.timer = time.AfterFunc(left, func() { im.start(true) })
-		return nil
+	left := patience - time.Since(r.readAt)
+	if left <= 0 || r.hasAll() {
+		return im.endRecovery(ctx, client)
 	}
-	return im.endRecovery(ctx, client)
+
+	if untilStoring := maxHeldTime - time.Since(r.beganAt); untilStoring > 0 {
+		left = min(left, untilStoring)
+	} else if r.gap.State == account.GapRecovering {
+		if err := im.storeMissed(ctx); err != nil {
+			return err
+		}
+	}
+	r.timer = time.AfterFunc(left, func() { im.start(true) })
+	return nil
 }
 
 // endRecovery stores the missed messages of the held chunks and the gap's result, and then marks the chunks as done. It can be retried.
 func (im *Importer) endRecovery(ctx context.Context, client *whatsmeow.Client) error {
 	r := im.recovery
-	slices.SortFunc(r.held, func(a, b *importedChunk) int { return bytes.Compare(a.key, b.key) })
-
-	for _, c := range slices.Backward(r.held) {
-		if c.hasMissed {
-			err := im.withContent(ctx, client, c.announcement, func(ctx context.Context, in io.Reader) error {
-				return r.storeMissed(ctx, client, c, in)
-			})
-			if ctx.Err() != nil || err != nil && !isPermanent(err) {
-				return cmp.Or(ctx.Err(), err)
-			}
-			c.hasMissed = false
-			c.isLost = c.isLost || err != nil
-			r.gap.Messages += c.recovered
+	if err := im.storeMissed(ctx); err != nil {
+		return err
+	}
+	if !r.hasAll() { // the phone may send the rest to a later connection
+		if err := im.requester.records.setOfLink(ctx, client.Store, "sequence", r.sequence); err != nil {
+			return err
 		}
-		r.gap.HasLoss = r.gap.HasLoss || c.isLost
 	}
 
 	ended := r.gap
 	ended.State = account.GapIncomplete
-	if r.hasLast && !ended.HasLoss {
+	if r.hasAll() && !ended.HasLoss {
 		ended.State = account.GapRecovered
 	}
 	if err := im.store.PutGap(ctx, ended); err != nil {
@@ -202,6 +230,7 @@ func (im *Importer) endRecovery(ctx context.Context, client *whatsmeow.Client) e
 	r.gap = ended
 	im.releaseOutbox(r.connCtx)
 
+	slices.SortFunc(r.held, func(a, b *importedChunk) int { return bytes.Compare(a.key, b.key) })
 	for len(r.held) > 0 {
 		if err := im.markDone(ctx, client, r.held[0]); err != nil {
 			return err
@@ -211,50 +240,28 @@ func (im *Importer) endRecovery(ctx context.Context, client *whatsmeow.Client) e
 	return nil
 }
 
-// storeMissed reads a chunk again, and stores its missed messages, edits and deletions.
-func (r *recovery) storeMissed(ctx context.Context, client *whatsmeow.Client, c *importedChunk, in io.Reader) error {
-	wanted := messageHeap{limit: fullLimit, cutoffs: make(cutoffs)}
-	readErr := messageVisitor(func(chat types.JID, source *waWeb.WebMessageInfo) error {
-		if m, err := client.ParseWebMessage(chat, source); err == nil && !r.conn.Discards(chat) && r.missed.Wants(m) {
-			wanted.add(m)
-		}
+// storeMissed stores the messages of the held chunks, within the node's limit on imports.
+func (im *Importer) storeMissed(ctx context.Context) error {
+	r := im.recovery
+	if r.heldBytes == 0 {
 		return nil
-	}).Read(ctx, in)
-	r.gap.HasLoss = r.gap.HasLoss || wanted.added > len(wanted.all)
-
-	var secrets []wastore.MessageSecretInsert // the first reading skips those of an erased person who has written again
-	c.recovered = 0
-	for m := range wanted.oldestFirst() {
-		isRecovered, err := r.missed.Store(ctx, m)
-		if err != nil {
-			return err
-		}
-		if isRecovered {
-			c.recovered++
-		}
-		if secret := m.SourceWebMsg.GetMessageSecret(); isRecovered && len(secret) > 0 && len(secret) <= maxToken {
-			secrets = append(secrets, wastore.MessageSecretInsert{Chat: m.Info.Chat, Sender: m.Info.Sender, ID: m.Info.ID, Secret: secret})
-		}
 	}
-	if err := client.Store.MsgSecrets.PutMessageSecrets(ctx, secrets); err != nil {
+
+	holder := fair.Holder{Account: int64(im.conn.Hold.Cliente())}
+	if err := im.shared.parses.Acquire(ctx, holder, 1); err != nil {
 		return err
 	}
+	defer im.shared.parses.Release(holder, 1)
 
-	if readErr != nil {
-		return fmt.Errorf("%w: %w", errUnreadable, readErr)
+	result, err := r.missed.Flush(ctx)
+	if err != nil {
+		return err
+	}
+	r.heldBytes = 0
+	r.gap.Messages += result.Messages
+	r.gap.HasLoss = r.gap.HasLoss || result.HasLoss
+	if len(r.held) > 0 {
+		r.held[0].imported += result.Messages
 	}
 	return nil
-}
-
-// messageVisitor returns a Visitor that ignores everything but messages.
-func messageVisitor(visit func(types.JID, *waWeb.WebMessageInfo) error) Visitor {
-	return Visitor{
-		Message: visit,
-		Pair:    func(wastore.LIDMapping) error { return nil },
-		Name:    func(types.JID, string) error { return nil },
-		Token:   func(wastore.PrivacyToken) error { return nil },
-		Secret:  func(wastore.MessageSecretInsert) error { return nil },
-		Salt:    func([]byte) error { return nil },
-		Timer:   func(types.JID, uint32, int64) error { return nil },
-	}
 }

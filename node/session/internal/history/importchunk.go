@@ -22,8 +22,6 @@ type importedChunk struct {
 	announcement      *waE2E.HistorySyncNotification
 	imported, skipped int // what it adds to the progress
 	isLost            bool
-	hasMissed         bool // the recovery must read it again
-	recovered         int
 }
 
 // finishChunk imports a chunk, as far as that is possible, and marks it as done or passes it to the recovery. After an error, it must be

@@ -6,11 +6,9 @@ import (
 	"iter"
 	"slices"
 
-	"go.mau.fi/whatsmeow/proto/waE2E"
-	"go.mau.fi/whatsmeow/proto/waWeb"
-	"go.mau.fi/whatsmeow/types"
 	"go.mau.fi/whatsmeow/types/events"
-	"google.golang.org/protobuf/proto"
+
+	"session-manager/node/session/internal/receive"
 )
 
 // limit limits the messages of one chunk that become events, which are in memory together.
@@ -24,28 +22,15 @@ var (
 	fullLimit   = limit{50_000, 64 << 20} // phones put about 5,000 messages into a chunk
 )
 
-// oldMessage is an entry of a messageHeap. It stays encoded, because decoding can make a message 70 times as large.
+// oldMessage is an entry of a messageHeap.
 type oldMessage struct {
-	info    *types.MessageInfo
-	encoded []byte // a WebMessageInfo
-	order   int
-}
-
-// decode returns the message as whatsmeow's ParseWebMessage did.
-func (m oldMessage) decode() *events.Message {
-	source := new(waWeb.WebMessageInfo)
-	_ = proto.Unmarshal(m.encoded, source) // it has been decoded before
-
-	event := &events.Message{Info: *m.info, RawMessage: source.GetMessage(), SourceWebMsg: source}
-	if change := event.UnwrapRaw().Message.GetProtocolMessage(); change.GetType() == waE2E.ProtocolMessage_MESSAGE_EDIT {
-		event.Message = change.GetEditedMessage()
-	}
-	return event
+	receive.Packed
+	order int
 }
 
 // compare orders messages oldest first. Phones list the latest first, which orders those of the same second.
 func (m oldMessage) compare(other oldMessage) int {
-	return cmp.Or(m.info.Timestamp.Compare(other.info.Timestamp), cmp.Compare(other.order, m.order))
+	return cmp.Or(m.Info.Timestamp.Compare(other.Info.Timestamp), cmp.Compare(other.order, m.order))
 }
 
 // messageHeap keeps the latest messages, with the oldest of them on top.
@@ -63,18 +48,14 @@ func (h *messageHeap) add(m *events.Message) {
 		return
 	}
 
-	encoded, err := proto.Marshal(m.SourceWebMsg)
-	if err != nil {
-		return
-	}
-	info := m.Info // a pointer into m would keep all of it in memory
-	h.bytes += len(encoded)
-	heap.Push(h, oldMessage{&info, encoded, h.added})
+	packed := receive.Pack(m)
+	h.bytes += len(packed.Encoded)
+	heap.Push(h, oldMessage{packed, h.added})
 
 	for len(h.all) > h.limit.messages || h.bytes > h.limit.bytes {
 		dropped := heap.Pop(h).(oldMessage)
-		h.bytes -= len(dropped.encoded)
-		h.cutoffs.add(dropped.info)
+		h.bytes -= len(dropped.Encoded)
+		h.cutoffs.add(dropped.Info)
 	}
 }
 
@@ -82,7 +63,7 @@ func (h *messageHeap) add(m *events.Message) {
 func (h *messageHeap) oldestFirst() iter.Seq[*events.Message] {
 	return func(yield func(*events.Message) bool) {
 		for _, m := range h.sorted() {
-			if !yield(m.decode()) {
+			if !yield(m.Unpack()) {
 				return
 			}
 		}

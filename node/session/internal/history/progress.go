@@ -31,7 +31,7 @@ func (im *Importer) endChunk(ctx context.Context, c *importedChunk) error {
 		return err
 	}
 
-	p.Imported += c.imported + c.recovered
+	p.Imported += c.imported
 	p.Skipped += c.skipped
 	p.HasLostChunk = p.HasLostChunk || c.isLost
 	return im.storeProgress(ctx, afterChunk(p, c.announcement, im.isFull(), time.Now()), c.key)

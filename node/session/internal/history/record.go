@@ -3,7 +3,10 @@ package history
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"time"
+
+	wastore "go.mau.fi/whatsmeow/store"
 
 	"session-manager/node/account"
 	"session-manager/node/session/internal/keyed"
@@ -78,4 +81,25 @@ func (rs records) set(ctx context.Context, key, value string) error {
 		return err
 	}
 	return rs.store.PutResult(ctx, key, value)
+}
+
+// keyOfLink differs for each link, because the phone then sends its history again.
+func keyOfLink(device *wastore.Device, name string) string {
+	return fmt.Sprintf("history %s %d", name, device.RegistrationID)
+}
+
+// getOfLink reads what setOfLink has stored into value, which it leaves alone if there is nothing.
+func (rs records) getOfLink(ctx context.Context, device *wastore.Device, name string, value any) error {
+	stored, _, err := rs.store.StoredSend(ctx, keyOfLink(device, name))
+	_ = json.Unmarshal([]byte(stored.MessageID), value) // fails if there is no record
+	return err
+}
+
+// setOfLink stores a value for the import of a device's later chunks.
+func (rs records) setOfLink(ctx context.Context, device *wastore.Device, name string, value any) error {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	return rs.set(ctx, keyOfLink(device, name), string(text))
 }

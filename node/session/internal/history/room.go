@@ -36,10 +36,10 @@ func (im *Importer) trimToRoom(ctx context.Context, old *messageHeap) (trimmed b
 	}
 
 	for i, m := range slices.Backward(old.sorted()) {
-		room -= int64(2*len(m.encoded) + eventOverhead)
+		room -= int64(2*len(m.Encoded) + eventOverhead)
 		if room < 0 {
 			for _, dropped := range old.all[:i+1] {
-				old.cutoffs.add(dropped.info)
+				old.cutoffs.add(dropped.Info)
 			}
 			old.all = old.all[i+1:]
 			im.conn.Log.Warn("the storage limit leaves no room for some old messages", "skipped", i+1)

@@ -17,6 +17,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/session/internal/receive"
 )
 
 const (
@@ -33,7 +34,7 @@ const (
 func (im *Importer) readChunk(
 	ctx context.Context, client *whatsmeow.Client, c *importedChunk, expected *answer, in io.Reader, progress *account.HistoryImport,
 ) error {
-	b := &batch{ctx: ctx, device: client.Store, store: im.store, skippedNames: im.recovery.missed.SkippedNames}
+	b := &batch{ctx: ctx, device: client.Store, store: im.store, missed: im.recovery.missed}
 	b.reset()
 	visitor := Visitor{
 		Own:   client.Store.GetJID().ToNonAD(),
@@ -78,9 +79,10 @@ func (im *Importer) readChunk(
 	if expected != nil {
 		expected.collect(ctx, client, &visitor, keywords)
 	}
+	wanted := messageHeap{limit: fullLimit, cutoffs: make(cutoffs)}
 	if im.recovery.reads(c.announcement) {
 		keywords = im.recovery.keywords
-		im.recovery.scan(ctx, client, c, &visitor)
+		im.recovery.scan(client, &visitor, &wanted)
 	}
 
 	readErr := visitor.Read(ctx, in)
@@ -88,6 +90,9 @@ func (im *Importer) readChunk(
 		return err
 	}
 	if err := keywords.Apply(ctx, client); err != nil {
+		return err
+	}
+	if err := im.recovery.holdMessages(ctx, c, &wanted); err != nil {
 		return err
 	}
 
@@ -133,12 +138,15 @@ func (im *Importer) storeOld(ctx context.Context, client *whatsmeow.Client, c *i
 	rank, _ := rankOf(c.announcement)
 	shift := time.Duration(math.MaxUint8-rank) * time.Microsecond
 	for _, m := range old.all {
-		m.info.Timestamp = m.info.Timestamp.Add(shift)
+		m.Info.Timestamp = m.Info.Timestamp.Add(shift)
 	}
 
 	imported := im.receiver.NewImport(client)
 	imported.IsFull = im.isFull() || im.recovery.gap.HasExpiredEvents
 	imported.UnlinkedAt = im.unlinkedAt()
+	if im.recovery.reads(c.announcement) {
+		imported.Gap = im.recovery.gap
+	}
 
 	for m := range old.oldestFirst() {
 		isShown, err := imported.Add(ctx, m, m.Info.Timestamp)
@@ -166,7 +174,7 @@ type batch struct {
 	tokens  map[types.JID]wastore.PrivacyToken
 	secrets []wastore.MessageSecretInsert
 
-	skippedNames map[types.JID]string // receives the names of erased people
+	missed *receive.Missed // receives the names of erased people
 }
 
 func (b *batch) reset() {
@@ -194,7 +202,9 @@ func (b *batch) flush() error {
 		if err != nil {
 			return err
 		}
-		maps.Copy(b.skippedNames, skipped)
+		if err := b.missed.HoldNames(b.ctx, skipped); err != nil {
+			return err
+		}
 	}
 	if len(b.tokens) > 0 {
 		if err := b.device.PrivacyTokens.PutPrivacyTokens(b.ctx, slices.Collect(maps.Values(b.tokens))...); err != nil {

@@ -19,14 +19,15 @@ import (
 // maxAnswer is the maximum length of an answer, in characters. It allows for the spaces that some phones add.
 const maxAnswer = account.MaxTitle + 10
 
-// matchChoice sets p.Choice if the message answers a question. A message that the account has written on its phone
-// closes the chat's question instead. matchChoice returns false if WhatsApp must deliver the message again.
-func (rc *Receiver) matchChoice(ctx context.Context, written time.Time, event string, p *payload.Message) bool {
-	switch {
-	case event == account.EventSent:
+// matchChoice sets the choice of a message that answers a question. What a person has written on the account's phone closes the chat's
+// question instead.
+func (rc *Receiver) matchChoice(ctx context.Context, a *arrival) bool {
+	p := &a.payload
+	switch event := a.event; {
+	case event == account.EventSent && !p.AutoReply:
 		chat := p.Addresses()
 		current := rc.store.Question(chat...)
-		if current.MessageID == "" || isBefore(written, current.AskedAt) {
+		if current.MessageID == "" || a.info.Timestamp.Before(current.AskedAt.Truncate(time.Second)) {
 			return true
 		}
 		return rc.conn.Persist(func() error { return rc.store.EndQuestion(ctx, chat...) })
@@ -35,11 +36,11 @@ func (rc *Receiver) matchChoice(ctx context.Context, written time.Time, event st
 	case event != account.EventMessage, p.Type != "text", p.Text == nil, utf8.RuneCountInString(*p.Text) > maxAnswer:
 		return true
 	}
-	latest := ""
-	if current := rc.store.Question(p.Addresses()...); !p.Offline || !isBefore(written, current.AskedAt) {
-		latest = current.MessageID
-	}
+
+	latest, err := rc.openQuestion(ctx, a)
 	switch {
+	case err != nil:
+		return rc.conn.Persist(func() error { return err })
 	case p.ReplyTo != nil && account.IsMarked(p.ReplyTo.ID):
 		return rc.conn.Persist(func() error { return rc.matchQuotedChoice(ctx, p, latest) })
 	case p.ReplyTo != nil, latest == "":
@@ -52,6 +53,23 @@ func (rc *Receiver) matchChoice(ctx context.Context, written time.Time, event st
 		}
 		return rc.setChoice(ctx, p, q.choose(*p.Text))
 	})
+}
+
+// openQuestion returns the ID of the question that was open when a message was written, or "".
+func (rc *Receiver) openQuestion(ctx context.Context, a *arrival) (string, error) {
+	written := a.info.Timestamp
+	switch current := rc.store.Question(a.payload.Addresses()...); {
+	case !a.payload.Offline, current.MessageID != "" && current.AskedAt.Before(written):
+		return current.MessageID, nil
+	case !a.payload.Missed && !rc.store.HasAsked(): // most accounts catch up without a query
+		return "", nil
+	}
+
+	err := rc.readEarlier(ctx, a, account.QuestionTTL)
+	if last := a.earlier.last(byAPI, byOwner, byBroadcast); last.asks && written.Sub(last.at) <= account.QuestionTTL {
+		return last.id, err
+	}
+	return "", err
 }
 
 // matchQuotedChoice sets the choice of a text that quotes a message, if that is the account's question in the same
@@ -105,9 +123,6 @@ func (rc *Receiver) quotedChoices(ctx context.Context, p *payload.Message) (*acc
 	}
 	return quoted.Choices, nil
 }
-
-// isBefore reports whether a message was written before a question. WhatsApp's times are whole seconds.
-func isBefore(written, askedAt time.Time) bool { return written.Before(askedAt.Truncate(time.Second)) }
 
 // question is a sent message with choices, joined with the earlier messages whose numbering it continues.
 type question struct {

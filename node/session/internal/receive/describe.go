@@ -3,6 +3,7 @@ package receive
 import (
 	"context"
 	"errors"
+	"time"
 
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/types"
@@ -14,21 +15,41 @@ import (
 	"session-manager/node/session/internal/addr"
 )
 
-// describe fills the payload of a live or imported message, and returns the event's name, or "" if the message has no event.
-// ok is false if the store failed.
-func (rc *Receiver) describe(
-	ctx context.Context, client *whatsmeow.Client, people payload.People, e *events.Message, c payload.Classified, p *payload.Message,
-) (event string, ok bool) {
+// describe sets the event and fills the payload of the live or imported message e. It returns false if the store failed.
+func (rc *Receiver) describe(ctx context.Context, a *arrival, e *events.Message, c payload.Classified) bool {
 	if c.Message != e.Message { // whatsmeow decrypts only the outermost message
 		inner := *e
 		inner.Message = c.Message
 		e = &inner
 	}
-	event = p.DescribeClassified(c, rc.DecryptInner(ctx, client, e, p))
-	if event == account.EventVote && len(p.Votes) > 0 && p.RefersTo != nil {
-		return event, rc.nameVotes(ctx, people, p)
+
+	p := &a.payload
+	a.event = p.DescribeClassified(c, rc.DecryptInner(ctx, a.client, e, p))
+	if a.event == account.EventVote && len(p.Votes) > 0 && p.RefersTo != nil {
+		return rc.nameVotes(ctx, a.people, p)
 	}
-	return event, true
+	return true
+}
+
+// describeImported describes a message from the phone's history, whose event gets the time at. It returns nil if the message has no event
+// or is erased.
+func (rc *Receiver) describeImported(ctx context.Context, client *whatsmeow.Client, m *events.Message, at time.Time) (*arrival, error) {
+	a := rc.newArrival(ctx, client, m, true)
+	a.info.Timestamp = at
+	a.payload.Broadcast = m.Info.IsFromMe && m.SourceWebMsg.GetBroadcast()
+	_, a.payload.HistoryAck = receiptsIn(m, at)
+
+	if !rc.describe(ctx, a, m, payload.ClassifyEvent(m)) {
+		return nil, account.ErrStoreUnavailable
+	}
+	if a.event == "" {
+		return nil, nil
+	}
+	if isErased, err := rc.store.IsErased(ctx, at, a.payload.JSON()); err != nil || isErased {
+		return nil, err
+	}
+	a.payload.ReadImportedTimer(m.SourceWebMsg)
+	return a, nil
 }
 
 // nameVotes adds the names of the chosen options to a vote, if the event log still has the poll. It returns false if the store failed.
@@ -64,24 +85,8 @@ func (rc *Receiver) nameVotes(ctx context.Context, people payload.People, p *pay
 // storeViewOnce stores the event of a view-once message, of which WhatsApp sends linked devices only a notice. No copy
 // can be expected, so the notice counts as the message. If the phone does supply a copy, that replaces it.
 func (rc *Receiver) storeViewOnce(connCtx context.Context, client *whatsmeow.Client, info *types.MessageInfo) bool {
-	p := payload.NewMessage(info, addr.People(connCtx, client), rc.conn.CatchingUp.Load())
-	event := p.DescribeViewOnce()
-	if !rc.matchChoice(connCtx, info.Timestamp, event, &p) || !rc.noteTakeover(connCtx, info.Timestamp, event, &p) {
-		return false
-	}
-
-	stored := rc.putWithPause(connCtx, info.Timestamp, &p, func() account.Incoming {
-		in := newIncoming(info, event, &p, nil)
-		in.Provisional = true
-		return in
-	})
-	if !stored {
-		return false
-	}
-
-	rc.subjects.MessageStored(info.Chat)
-	if event == account.EventMessage {
-		rc.markRead(connCtx, client, info)
-	}
-	return true
+	notice := &events.Message{Info: *info}
+	a := rc.newArrival(connCtx, client, notice, rc.conn.CatchingUp.Load())
+	a.event = a.payload.DescribeViewOnce()
+	return rc.storeMissedFirst(connCtx, client, notice) && rc.accept(connCtx, a)
 }

@@ -28,9 +28,8 @@ type Import struct {
 	// marked, because their senders still wait for an answer.
 	IsFull     bool
 	UnlinkedAt time.Time
-
-	// These describe the current message of Missed.
-	isMissed, isUnanswered bool
+	// Gap is set if Missed stores the reactions and votes from that time.
+	Gap account.Gap
 
 	batch []account.Incoming
 	bytes int
@@ -44,57 +43,45 @@ func (rc *Receiver) NewImport(client *whatsmeow.Client) *Import {
 // Add adds a message, and reports whether its chat shows it as one. at becomes the event's time, which places it in that chat. Duplicates
 // are ignored.
 func (im *Import) Add(ctx context.Context, m *events.Message, at time.Time) (isShown bool, err error) {
-	rc := im.receiver
-	people := addr.People(ctx, im.client)
-	people.BaseURL = rc.conn.Node.PublicURL
-	p := im.newPayload(&m.Info, people)
-	if p.FromMe {
-		p.HistoryAck = importedAcks[m.SourceWebMsg.GetStatus()]
-		p.Broadcast = m.SourceWebMsg.GetBroadcast()
-	}
-
-	event, ok := rc.describe(ctx, im.client, people, m, payload.ClassifyEvent(m), &p)
-	if !ok {
-		return false, account.ErrStoreUnavailable
-	}
-	if event == "" {
-		return false, nil
-	}
-	if isErased, err := rc.store.IsErased(ctx, at, p.JSON()); err != nil || isErased {
+	a, err := im.add(ctx, m, at)
+	if a == nil || err != nil {
 		return false, err
 	}
-	p.ReadImportedTimer(m.SourceWebMsg)
-
-	switch known, err := rc.hasOtherIdentity(ctx, people, &m.Info); {
-	case err != nil:
-		return false, err
-	case known:
-	case im.isMissed && !rc.prepareMissed(ctx, at, event, &p):
-		return false, account.ErrStoreUnavailable
-	case !rc.media.RecordReceived(ctx, &m.Info, &p):
-		return false, account.ErrStoreUnavailable
-	default:
-		raw, _ := storedForm(m.Message) // never fails, as in HandleMessage
-		in := newIncoming(&m.Info, event, &p, raw)
-		in.Timestamp = at
-		if err := im.put(ctx, in); err != nil {
+	if a.payload.Poll != nil { // describe reads a poll for its votes
+		if err := im.Flush(ctx); err != nil {
 			return false, err
 		}
 	}
 
-	err = im.addChanges(ctx, m, &p, at)
-	if err == nil && p.Poll != nil { // describe reads a poll for its votes
-		err = im.Flush(ctx)
+	// Reactions and votes get the message's place, so that the account's own don't mark later messages as read.
+	for _, change := range changesIn(im.client, m) {
+		if im.Gap.Recovers(change.Info.Timestamp) {
+			continue
+		}
+		if _, err := im.add(ctx, change, at); err != nil {
+			return false, err
+		}
 	}
-	return event == account.EventMessage || event == account.EventSent, err
+	return a.isMessage(), nil
 }
 
-func (im *Import) newPayload(info *types.MessageInfo, people payload.People) payload.Message {
-	p := payload.NewMessage(info, people, true)
-	p.History = !im.isUnanswered
-	p.Missed = im.isMissed
-	p.FullHistory = im.IsFull && (im.UnlinkedAt.IsZero() || info.Timestamp.Before(im.UnlinkedAt.Truncate(time.Second)))
-	return p
+// add adds one event, and returns the result of describeImported.
+func (im *Import) add(ctx context.Context, m *events.Message, at time.Time) (*arrival, error) {
+	rc := im.receiver
+	a, err := rc.describeImported(ctx, im.client, m, at)
+	if a == nil {
+		return nil, err
+	}
+	a.payload.History = true
+	a.payload.FullHistory = im.IsFull && (im.UnlinkedAt.IsZero() || at.Before(im.UnlinkedAt.Truncate(time.Second)))
+
+	if known, err := rc.hasOtherIdentity(ctx, a.people, &m.Info); err != nil || known {
+		return a, err
+	}
+	if !rc.media.RecordReceived(ctx, &m.Info, &a.payload) {
+		return nil, account.ErrStoreUnavailable
+	}
+	return a, im.put(ctx, a.incoming())
 }
 
 func (im *Import) put(ctx context.Context, in account.Incoming) error {
@@ -125,11 +112,17 @@ func (im *Import) Flush(ctx context.Context) error {
 // hasOtherIdentity reports whether a message is stored in a form that the store wouldn't recognize as a duplicate: as sent through the API,
 // or as the notice of a view-once message.
 func (rc *Receiver) hasOtherIdentity(ctx context.Context, people payload.People, info *types.MessageInfo) (bool, error) {
-	if info.IsFromMe {
-		if sent, err := rc.store.EventsWithID(ctx, info.ID); err != nil || len(sent) > 0 {
-			return err == nil, err
-		}
+	if isSent, err := rc.isSentThroughAPI(ctx, info); err != nil || isSent {
+		return isSent, err
 	}
 	placeholder, ok, err := rc.store.Placeholder(ctx, info.ID, addr.OfChat(people, info.Sender, types.EmptyJID)...)
 	return ok && placeholder.Name != account.EventUndecryptable, err
+}
+
+func (rc *Receiver) isSentThroughAPI(ctx context.Context, info *types.MessageInfo) (bool, error) {
+	if !info.IsFromMe {
+		return false, nil
+	}
+	sent, err := rc.store.EventsWithID(ctx, info.ID)
+	return len(sent) > 0, err
 }

@@ -34,6 +34,17 @@ func (rc *Receiver) findKeyword(written time.Time, event string, p *payload.Mess
 	return nil
 }
 
+// obeyKeyword sets and applies a.keyword. A missed message never opts anyone in, because the phone may not have sent all that followed it.
+func (rc *Receiver) obeyKeyword(ctx context.Context, a *arrival) bool {
+	k := rc.findKeyword(a.info.Timestamp, a.event, &a.payload)
+	if k == nil || a.isOverruled || a.payload.Missed && !k.OptOut {
+		return true
+	}
+
+	a.keyword = k
+	return rc.conn.Persist(func() error { return rc.applyKeyword(ctx, k) })
+}
+
 // applyKeyword applies a keyword unless its message is a redelivery, which must not undo a later change.
 func (rc *Receiver) applyKeyword(ctx context.Context, k *optout.Keyword) error {
 	stored, err := rc.store.EventsWithID(ctx, k.MessageID, k.JIDs...)

@@ -1,7 +1,11 @@
 package receive
 
 import (
+	"cmp"
 	"context"
+	"iter"
+	"maps"
+	"slices"
 	"time"
 
 	"go.mau.fi/whatsmeow"
@@ -9,157 +13,189 @@ import (
 	"go.mau.fi/whatsmeow/types/events"
 
 	"session-manager/node/account"
-	"session-manager/node/message"
-	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
 )
 
-// Missed stores the messages of a gap like those that WhatsApp has queued during an outage. Those that a person has already answered on
-// the phone are marked as history, which bots skip. Pass all messages to Scan, newest first, and then to Store, oldest first. Missed is not
-// safe for concurrent use.
+// Missed holds the messages of a gap, because the phone sends them newest first. It stores those of a chat, oldest first, when the recovery
+// calls Flush or a live message arrives there. One goroutine may call its methods, concurrently with the Receiver's.
 type Missed struct {
 	receiver *Receiver
 	client   *whatsmeow.Client
 	gap      account.Gap
-	answers  map[types.JID]phoneAnswer // by chat
+	receipts int // the number of messages with queued receipts
 
-	// SkippedNames has the push names of erased people. One is stored only if its person has written again.
-	SkippedNames map[types.JID]string
+	busy         chan struct{}            // capacity 1; guards the fields below, and is held while one chat is stored
+	chats        map[string][]heldMessage // by the JID under which the phone lists the chat
+	skippedNames map[types.JID]string
+	result       Recovered
 }
 
-// phoneAnswer is the last message that was written on the phone in a chat.
-type phoneAnswer struct {
-	at         time.Time
-	isByPerson bool // the message before it shows that it isn't a greeting
+type heldMessage struct {
+	Packed
+	chunk byte // a higher one has older messages
 }
 
-// NewMissed returns the Missed of a gap.
+// Recovered says what Missed has stored.
+type Recovered struct {
+	Messages int
+	HasLoss  bool
+}
+
+// NewMissed returns the Missed of a gap, which replaces that of the previous connection.
 func (rc *Receiver) NewMissed(client *whatsmeow.Client, gap account.Gap) *Missed {
-	return &Missed{receiver: rc, client: client, gap: gap, answers: make(map[types.JID]phoneAnswer), SkippedNames: make(map[types.JID]string)}
+	ms := &Missed{
+		receiver: rc, client: client, gap: gap,
+		busy: make(chan struct{}, 1), chats: make(map[string][]heldMessage), skippedNames: make(map[types.JID]string),
+	}
+	rc.missed.Store(ms)
+	return ms
 }
 
-// Wants reports whether a message was written in the gap, or may have been changed in it.
+// Wants reports whether anything may have happened to a message in the gap.
 func (ms *Missed) Wants(m *events.Message) bool {
-	return ms.gap.Recovers(m.Info.Timestamp) || ms.mayHaveChanged(m)
+	return ms.mayHaveReceipts(m) || len(ms.partsOf(m)) > 0
 }
 
-// Scan looks for the last answer in the chat of a message from the gap.
-func (ms *Missed) Scan(ctx context.Context, m *events.Message) error {
-	info := &m.Info
-	answer, ok := ms.answers[info.Chat]
-	switch {
-	case answer.isByPerson:
-		return nil
-	case ok && (info.IsGroup || answer.at.Sub(info.Timestamp) > greetingDelay):
-		ms.answers[info.Chat] = phoneAnswer{at: answer.at, isByPerson: true}
-		return nil
+// partsOf returns what must be held of a message, its reactions and its votes.
+func (ms *Missed) partsOf(m *events.Message) (parts []*events.Message) {
+	if ms.gap.Recovers(m.Info.Timestamp) || ms.mayOptOut(&m.Info) || ms.mayHaveChanged(m) {
+		parts = append(parts, m)
 	}
-
-	delete(ms.answers, info.Chat)
-	if !info.IsFromMe || m.SourceWebMsg.GetBroadcast() {
-		return nil
+	for _, change := range changesIn(ms.client, m) {
+		change.Info.Timestamp = change.Info.Timestamp.Truncate(time.Second)
+		if ms.gap.Recovers(change.Info.Timestamp) {
+			parts = append(parts, change)
+		}
 	}
-	throughAPI, err := ms.receiver.store.EventsWithID(ctx, info.ID)
-	if err == nil && len(throughAPI) == 0 {
-		ms.answers[info.Chat] = phoneAnswer{at: info.Timestamp}
-	}
-	return err
+	return parts
 }
 
-// Store stores a message or, if the event log has it, its edit or deletion. It reports whether the message counts as recovered.
-func (ms *Missed) Store(ctx context.Context, m *events.Message) (isRecovered bool, err error) {
-	rc := ms.receiver
-	info := &m.Info
-	sender := addr.OfChat(addr.People(ctx, ms.client), info.Sender, types.EmptyJID)
-	found, err := rc.store.EventsWithID(ctx, info.ID, sender...)
+// mayOptOut reports whether a message may answer or close a menu, which matters even in a gap whose messages aren't stored.
+func (ms *Missed) mayOptOut(info *types.MessageInfo) bool {
+	return !info.IsGroup && !info.Timestamp.Before(ms.gap.OptOutsSince) && ms.gap.To.Sub(info.Timestamp) <= account.MaxMissedAge
+}
+
+// Hold takes the wanted messages of a chunk, oldest first, and returns the bytes that it keeps. It applies their receipts immediately.
+func (ms *Missed) Hold(ctx context.Context, chunk byte, messages iter.Seq[*events.Message]) (bytes int, err error) {
+	var held []heldMessage
+	for m := range messages {
+		if err := ms.recordReceipts(ctx, m); err != nil {
+			return 0, err
+		}
+		for _, part := range ms.partsOf(m) {
+			packed := Pack(part)
+			held = append(held, heldMessage{packed, chunk})
+			bytes += len(packed.Encoded) + infoSize
+		}
+	}
+	if err := ms.waitForReceipts(ctx); err != nil {
+		return 0, err
+	}
+
+	return bytes, ms.locked(ctx, func() error {
+		for _, m := range held {
+			chat := m.Info.Chat.String()
+			ms.chats[chat] = append(ms.chats[chat], m)
+		}
+		return nil
+	})
+}
+
+// infoSize is roughly the size of a types.MessageInfo, in bytes.
+const infoSize = 700
+
+// HoldNames takes the push names of erased people. One is stored only if its person has written again.
+func (ms *Missed) HoldNames(ctx context.Context, names map[types.JID]string) error {
+	return ms.locked(ctx, func() error {
+		maps.Copy(ms.skippedNames, names)
+		return nil
+	})
+}
+
+// Flush stores all held messages, and returns the result since its last success. Live messages can pass between two chats.
+func (ms *Missed) Flush(ctx context.Context) (result Recovered, err error) {
+	var chats []heldMessage // the first message of each
+	err = ms.locked(ctx, func() error {
+		for _, held := range ms.chats {
+			chats = append(chats, slices.MinFunc(held, heldMessage.compare))
+		}
+		return nil
+	})
+	slices.SortFunc(chats, heldMessage.compare)
+
+	for i := 0; err == nil && i < len(chats); i++ {
+		err = ms.flushChat(ctx, chats[i].Info.Chat, nil)
+	}
 	if err != nil {
-		return false, err
-	}
-	if info.PushName == "" {
-		info.PushName = ms.nameOf(ctx, sender)
+		return result, err
 	}
 
-	for _, stored := range message.ParseAll(found) {
-		if stored.FromMe == info.IsFromMe && stored.Entry.Name != account.EventUndecryptable && !stored.Broadcast {
-			isUncounted := stored.Missed && ms.gap.State == account.GapRecovering && ms.gap.Recovers(info.Timestamp) // an attempt was interrupted
-			return isUncounted, ms.storeChange(ctx, m, stored)
+	err = ms.locked(ctx, func() error {
+		result = ms.result
+		ms.result = Recovered{}
+		return nil
+	})
+	return result, err
+}
+
+// storeMissedFirst stores what is held for the chat of a live message. It returns false if the store failed.
+func (rc *Receiver) storeMissedFirst(ctx context.Context, client *whatsmeow.Client, live *events.Message) bool {
+	ms := rc.missed.Load()
+	return ms == nil || ms.client != client || ms.flushChat(ctx, live.Info.Chat, live) == nil
+}
+
+// flushChat stores the held messages of a chat. next is the live message that will follow them, or nil.
+func (ms *Missed) flushChat(ctx context.Context, jid types.JID, next *events.Message) error {
+	return ms.locked(ctx, func() error {
+		if len(ms.chats) == 0 {
+			return nil
 		}
-	}
-	if m.Message == nil || !ms.gap.Recovers(info.Timestamp) {
-		return false, nil
-	}
 
-	isUnanswered := ms.isUnanswered(info)
-	if isRecovered, err = ms.put(ctx, m, isUnanswered); err != nil || !isRecovered {
-		return false, err
-	}
-
-	rc.subjects.MessageStored(info.Chat)
-	if isUnanswered {
-		rc.markRead(ctx, ms.client, info)
-	}
-	return true, ms.putSkippedName(ctx, sender)
-}
-
-func (ms *Missed) isUnanswered(info *types.MessageInfo) bool {
-	answeredAt := ms.answers[info.Chat].at
-	return info.Timestamp.After(answeredAt) || info.Timestamp.Equal(answeredAt) && !info.IsFromMe
-}
-
-// put commits a single message, because the meaning of the next one may depend on it.
-func (ms *Missed) put(ctx context.Context, m *events.Message, isUnanswered bool) (isShown bool, err error) {
-	im := ms.receiver.NewImport(ms.client)
-	im.isMissed = true
-	im.isUnanswered = isUnanswered
-
-	if isShown, err = im.Add(ctx, m, m.Info.Timestamp); err != nil {
-		return false, err
-	}
-	return isShown, im.Flush(ctx)
-}
-
-// nameOf returns the push name of the person with these addresses, which phones send apart from the messages. It may be "".
-func (ms *Missed) nameOf(ctx context.Context, addresses []string) string {
-	for _, address := range addresses {
-		jid, _ := types.ParseJID(address) // valid, because it was a JID
-		if contact, err := ms.client.Store.Contacts.GetContact(ctx, jid); err == nil && contact.PushName != "" {
-			return contact.PushName
+		chat := addr.OfChat(addr.People(ctx, ms.client), jid, types.EmptyJID)
+		if !slices.Contains(chat, jid.String()) { // the phone may use an older form
+			chat = append(chat, jid.String())
 		}
-		if name := ms.SkippedNames[jid]; name != "" {
-			return name
+		var held []heldMessage
+		for _, address := range chat {
+			held = append(held, ms.chats[address]...)
 		}
-	}
-	return ""
-}
+		if len(held) == 0 {
+			return nil
+		}
 
-// putSkippedName stores the name of the person with these addresses, if SkippedNames has it.
-func (ms *Missed) putSkippedName(ctx context.Context, addresses []string) error {
-	for _, address := range addresses {
-		jid, _ := types.ParseJID(address)
-		if name := ms.SkippedNames[jid]; name != "" {
-			_, err := ms.receiver.store.PutNames(ctx, map[types.JID]string{jid: name})
+		slices.SortStableFunc(held, heldMessage.compare)
+		if err := ms.storeChat(ctx, chat, withoutRepeats(held), next); err != nil {
 			return err
 		}
-	}
-	return nil
+		for _, address := range chat {
+			delete(ms.chats, address)
+		}
+		return nil
+	})
 }
 
-// prepareMissed does what precedes the storing of a live message, except for its keyword: see ImportedKeywords. It returns false if the
-// store failed.
-func (rc *Receiver) prepareMissed(ctx context.Context, written time.Time, event string, p *payload.Message) bool {
-	if !rc.matchChoice(ctx, written, event, p) || !rc.noteTakeover(ctx, written, event, p) {
-		return false
-	}
-	if p.FromMe || p.History {
-		return true
-	}
+// compare orders messages oldest first.
+func (m heldMessage) compare(other heldMessage) int {
+	return cmp.Or(m.Info.Timestamp.Compare(other.Info.Timestamp), cmp.Compare(other.chunk, m.chunk))
+}
 
-	if event == account.EventMessage {
-		rc.botPauses.MessageArrived(p.Addresses())
+// withoutRepeats keeps the first copy of a message that several chunks have.
+func withoutRepeats(held []heldMessage) []heldMessage {
+	seen := make(map[[2]string]bool)
+	return slices.DeleteFunc(held, func(m heldMessage) bool {
+		key := [2]string{m.Info.Sender.User, m.Info.ID}
+		isRepeat := seen[key]
+		seen[key] = true
+		return isRepeat
+	})
+}
+
+func (ms *Missed) locked(ctx context.Context, f func() error) error {
+	select {
+	case ms.busy <- struct{}{}:
+		defer func() { <-ms.busy }()
+		return f()
+	case <-ctx.Done():
+		return ctx.Err()
 	}
-	pause, err := rc.botPauses.Get(ctx, p.Addresses())
-	if end := pause.Until(written); !end.IsZero() {
-		p.BotPausedUntil = payload.Time(end)
-	}
-	return err == nil
 }

@@ -21,7 +21,8 @@ import (
 	"session-manager/node/session/internal/addr"
 )
 
-// The phone's history has each message as it is now. So an edit or a deletion from a gap shows only as a difference from the event log.
+// The phone's history has each message as it is now. So an edit, a deletion or a receipt from a gap shows only as a difference from the
+// event log.
 
 // These exceed the times for which WhatsApp allows an edit and a deletion.
 const (
@@ -44,9 +45,13 @@ func (ms *Missed) mayHaveChanged(m *events.Message) bool {
 }
 
 // storeChange stores the edit or deletion that turns a stored message into the phone's copy m, if they differ.
-func (ms *Missed) storeChange(ctx context.Context, m *events.Message, stored *message.Stored) error {
-	rc := ms.receiver
-	people := addr.People(ctx, ms.client)
+func (c *missedChat) storeChange(ctx context.Context, m *events.Message, stored *message.Stored) error {
+	if !c.gap.Recovers(m.Info.Timestamp) && !c.mayHaveChanged(m) {
+		return nil
+	}
+
+	rc := c.receiver
+	people := addr.People(ctx, c.client)
 	p := payload.NewMessage(&m.Info, people, true)
 	state, err := rc.readState(ctx, stored, &p)
 	if err != nil || state.IsDeleted() {
@@ -54,12 +59,12 @@ func (ms *Missed) storeChange(ctx context.Context, m *events.Message, stored *me
 	}
 
 	if isDeleted(m) {
-		_, err := ms.put(ctx, ms.newChange(m, waE2E.ProtocolMessage_REVOKE), true)
+		_, err := c.replay(ctx, c.newChange(m, stored.ID, waE2E.ProtocolMessage_REVOKE), rc.accept)
 		return err
 	}
 
 	// A live edit may be newer than the copy. The stored text of a send or a tap may differ from the phone's without an edit.
-	hasLiveEdit := state.Edit != nil && state.Edit.Entry.At.After(ms.gap.To)
+	hasLiveEdit := state.Edit != nil && state.Edit.Entry.At.After(c.gap.To)
 	isMarked := m.IsEdit || m.RawMessage.GetProtocolMessage() != nil
 	if m.Message == nil || hasLiveEdit || !isMarked && (stored.Source == payload.SourceAPI || stored.Choice != nil) {
 		return nil
@@ -70,14 +75,7 @@ func (ms *Missed) storeChange(ctx context.Context, m *events.Message, stored *me
 		return nil
 	}
 
-	edit := ms.newChange(m, waE2E.ProtocolMessage_MESSAGE_EDIT)
-	p.ID = edit.Info.ID
-	if k := rc.findKeyword(edit.Info.Timestamp, account.EventEdited, &p); k != nil {
-		if err := rc.applyImportedOptOut(ctx, k); err != nil {
-			return err
-		}
-	}
-	_, err = ms.put(ctx, edit, ms.isUnanswered(&edit.Info))
+	_, err = c.replay(ctx, c.newChange(m, stored.ID, waE2E.ProtocolMessage_MESSAGE_EDIT), rc.accept)
 	return err
 }
 
@@ -101,15 +99,56 @@ func isSameText(people payload.People, stored, onPhone *string) bool {
 
 // newChange returns a change to m as its author would have sent it. Its own ID and time are unknown, so it gets an ID that every attempt
 // repeats, and the earliest likely time.
-func (ms *Missed) newChange(m *events.Message, kind waE2E.ProtocolMessage_Type) *events.Message {
-	key := &waCommon.MessageKey{ID: &m.Info.ID, FromMe: new(true)}
+func (ms *Missed) newChange(m *events.Message, targetID string, kind waE2E.ProtocolMessage_Type) *events.Message {
+	key := &waCommon.MessageKey{ID: &targetID, FromMe: new(true)}
 	content := &waE2E.Message{ProtocolMessage: &waE2E.ProtocolMessage{Type: &kind, Key: key, EditedMessage: m.Message}}
 	change := &events.Message{Info: m.Info, Message: content, RawMessage: content}
 
 	sum := sha256.Sum256(fmt.Append(nil, m.Info.ID, kind, ms.gap.To.UnixMicro()))
 	change.Info.ID = fmt.Sprintf("%X", sum[:16])
-	if ms.gap.From.After(m.Info.Timestamp) {
-		change.Info.Timestamp = ms.gap.From
-	}
+	change.Info.Timestamp = ms.earliestChange(m)
 	return change
+}
+
+// earliestChange returns the first time in the gap at which a message existed.
+func (ms *Missed) earliestChange(m *events.Message) time.Time {
+	if ms.gap.From.After(m.Info.Timestamp) {
+		return ms.gap.From
+	}
+	return m.Info.Timestamp
+}
+
+// mayHaveReceipts reports whether a message is likely to have been delivered or read in the gap.
+func (ms *Missed) mayHaveReceipts(m *events.Message) bool {
+	return m.Info.IsFromMe && !ms.gap.Since.IsZero() && ms.gap.Since.Sub(m.Info.Timestamp) <= account.MaxMissedAge
+}
+
+// maxQueuedReceipts is well below the number of messages at which the store drops receipts.
+const maxQueuedReceipts = 200
+
+// recordReceipts queues the receipts that the phone has for a stored message. The store ignores those that aren't new.
+func (ms *Missed) recordReceipts(ctx context.Context, m *events.Message) error {
+	receipts, highest := receiptsIn(m, ms.earliestChange(m))
+	if len(receipts) == 0 || !ms.mayHaveReceipts(m) || isDeleted(m) {
+		return nil
+	}
+	if stored, err := ms.findStored(ctx, m); stored == nil || stored.Ack >= highest {
+		return err
+	}
+
+	for _, r := range receipts {
+		ms.receiver.recordDelivery(ctx, ms.client, r)
+	}
+	if ms.receipts++; ms.receipts < maxQueuedReceipts {
+		return nil
+	}
+	return ms.waitForReceipts(ctx)
+}
+
+func (ms *Missed) waitForReceipts(ctx context.Context) error {
+	if ms.receipts == 0 {
+		return nil
+	}
+	ms.receipts = 0
+	return ms.receiver.WaitForReceipts(ctx)
 }

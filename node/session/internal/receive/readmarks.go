@@ -26,6 +26,10 @@ func (rc *Receiver) handleOwnReceipt(connCtx context.Context, client *whatsmeow.
 	if e.Type != types.ReceiptTypeRead && e.Type != types.ReceiptTypeReadSelf {
 		return true
 	}
+	if !rc.storeMissedFirst(connCtx, client, &events.Message{Info: types.MessageInfo{MessageSource: e.MessageSource}}) {
+		return false
+	}
+
 	chat := addr.OfChat(addr.People(connCtx, client), e.Chat, e.RecipientAlt)
 	err := rc.reads.MarkRead(connCtx, account.ReadMark{Chat: chat, IDs: e.MessageIDs, CallsUntil: account.AllCalls})
 	return err == nil || errors.Is(err, account.ErrValueRejected)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"go.mau.fi/whatsmeow"
@@ -52,6 +53,8 @@ type Store interface {
 	// Question returns the question that is the account's last message in a chat, which may have several addresses, or
 	// the zero Question if there is none. It reads only from memory.
 	Question(chat ...string) account.Question
+	// HasAsked reports whether any chat has had an open question since the account was loaded.
+	HasAsked() bool
 	// EndQuestion stores that the account has written in a chat without asking anything. Its errors are those of PutIncoming.
 	EndQuestion(ctx context.Context, chat ...string) error
 	// Choices returns the choices that a sent message offers, or nil. It queries the database only if the ID marks the
@@ -82,6 +85,8 @@ type Receiver struct {
 	optOuts   *optout.List
 	botPauses *botpause.List
 	sender    *send.Sender
+
+	missed atomic.Pointer[Missed] // nil until the importer has looked for a gap
 }
 
 // New returns the Receiver of an account.
@@ -116,48 +121,24 @@ func (rc *Receiver) storeInChat(connCtx context.Context, client *whatsmeow.Clien
 	if !rc.completeCopy(connCtx, people, e) || !rc.timers.SaveFromMessage(connCtx, people, &e.Info, e.Message) {
 		return false
 	}
-	people.BaseURL = rc.conn.Node.PublicURL
-	p := payload.NewMessage(&e.Info, people, rc.conn.CatchingUp.Load() || isLateCopy(e))
-	event, ok := rc.describe(connCtx, client, people, e, c, &p)
-	switch {
-	case !ok, event == "":
+	if !rc.storeMissedFirst(connCtx, client, e) {
+		return false
+	}
+
+	a := rc.newArrival(connCtx, client, e, rc.conn.CatchingUp.Load() || isLateCopy(e))
+	switch ok := rc.describe(connCtx, a, e, c); {
+	case !ok, a.event == "":
 		return ok
-	case c.Edit && (event == account.EventMessage || event == account.EventSent): // an edit without a message key
-		event = account.EventEdited
-		p.MarkAsEditOf(cmp.Or(e.Info.MsgMetaInfo.TargetID, e.Info.ID))
+	case c.Edit && a.isMessage(): // an edit without a message key
+		a.event = account.EventEdited
+		a.payload.MarkAsEditOf(cmp.Or(e.Info.MsgMetaInfo.TargetID, e.Info.ID))
 	}
-	switch foreign, err := rc.isForeignChange(connCtx, people, &e.Info, c.Message, event, &p); {
-	case err != nil:
+
+	foreign, err := rc.isForeignChange(connCtx, people, &e.Info, c.Message, a.event, &a.payload)
+	if err != nil {
 		return rc.conn.Persist(func() error { return err })
-	case foreign:
-		return true
 	}
-	if !rc.matchChoice(connCtx, e.Info.Timestamp, event, &p) || !rc.noteTakeover(connCtx, e.Info.Timestamp, event, &p) {
-		return false
-	}
-	keyword := rc.findKeyword(e.Info.Timestamp, event, &p)
-	if keyword != nil && !rc.conn.Persist(func() error { return rc.applyKeyword(connCtx, keyword) }) {
-		return false
-	}
-	message, err := storedForm(e.Message)
-	if err != nil { // can't happen: the message was just unmarshaled, and the event has the text anyway
-		rc.conn.Log.Error("marshaling an incoming message failed", "err", err)
-	}
-
-	// After a crash, a redelivery must make up for what follows the event: a reply, a read receipt, or a broadcast's other copies.
-	final := keyword == nil && !rc.conn.Settings().MarkRead && !e.Info.IsFromMe
-	if !rc.media.RecordReceived(connCtx, &e.Info, &p) || !rc.put(connCtx, &e.Info, event, &p, message, final) {
-		return false
-	}
-
-	rc.subjects.MessageStored(e.Info.Chat)
-	if keyword != nil && rc.confirmOptOut(connCtx, keyword, p.From) != nil {
-		return false
-	}
-	if event == account.EventMessage {
-		rc.markRead(connCtx, client, &e.Info)
-	}
-	return true
+	return foreign || rc.accept(connCtx, a)
 }
 
 // DecryptInner decrypts content that is encrypted with the secret of the message that it refers to, such as a vote. It
@@ -193,6 +174,8 @@ func decryptWithSecret(
 	case e.Message.GetEncReactionMessage() != nil:
 		reaction, err := client.DecryptReaction(ctx, e)
 		return &waE2E.Message{ReactionMessage: reaction}, err
+	case e.Message.GetPollUpdateMessage() != nil && len(e.SourceWebMsg.GetPollUpdates()) > 0: // from changesIn, and already decrypted
+		p.Vote(e.SourceWebMsg.GetPollUpdates()[0].GetVote().GetSelectedOptions())
 	case e.Message.GetPollUpdateMessage() != nil:
 		vote, err := client.DecryptPollVote(ctx, e)
 		if err == nil {
@@ -214,39 +197,15 @@ func (rc *Receiver) HandleUndecryptable(connCtx context.Context, client *whatsme
 	if e.Info.IsFromMe || e.DecryptFailMode == events.DecryptFailHide {
 		return true
 	}
-	p := payload.NewMessage(&e.Info, addr.People(connCtx, client), rc.conn.CatchingUp.Load())
-	p.Reason = optout.ReasonNotDecrypted
+
+	placeholder := &events.Message{Info: e.Info}
+	a := rc.newArrival(connCtx, client, placeholder, rc.conn.CatchingUp.Load())
+	a.event = account.EventUndecryptable
+	a.payload.Reason = optout.ReasonNotDecrypted
 	if e.IsUnavailable {
-		p.Reason = strings.TrimSpace("the message was not sent to this device " + string(e.UnavailableType))
+		a.payload.Reason = strings.TrimSpace("the message was not sent to this device " + string(e.UnavailableType))
 	}
-	return rc.put(connCtx, &e.Info, account.EventUndecryptable, &p, nil, false)
-}
-
-// put stores the event of a message. It returns false if WhatsApp must deliver the message again.
-func (rc *Receiver) put(
-	connCtx context.Context, info *types.MessageInfo, event string, p *payload.Message, message []byte, final bool,
-) bool {
-	if event == account.EventMessage { // first, because the bot may answer as soon as the event is stored
-		rc.botPauses.MessageArrived(p.Addresses())
-	}
-	return rc.putWithPause(connCtx, info.Timestamp, p, func() account.Incoming {
-		in := newIncoming(info, event, p, message)
-		in.Final = final
-		return in
-	})
-}
-
-// newIncoming returns the event of a message in the form that the store expects.
-func newIncoming(info *types.MessageInfo, event string, p *payload.Message, message []byte) account.Incoming {
-	in := account.Incoming{
-		MessageID: info.ID, Chat: info.Chat.String(), Sender: info.Sender.String(), SenderAlt: info.SenderAlt.String(),
-		Timestamp: info.Timestamp, Event: event, Kind: p.Type, JSON: p.JSON(), Payload: message,
-	}
-	if p.Broadcast { // the copies share their sender and ID, so the store would take them for duplicates
-		in.Sender = in.Chat
-		in.SenderAlt = info.RecipientAlt.String()
-	}
-	return in
+	return rc.storeMissedFirst(connCtx, client, placeholder) && rc.put(connCtx, a)
 }
 
 // HandleReceipt records what a receipt reports. It returns false if WhatsApp must deliver the receipt again.
@@ -266,20 +225,22 @@ func (rc *Receiver) HandleReceipt(connCtx context.Context, client *whatsmeow.Cli
 // WaitForReceipts returns nil once what HandleReceipt has recorded is stored.
 func (rc *Receiver) WaitForReceipts(ctx context.Context) error { return rc.store.WaitForReceipts(ctx) }
 
-// recordDelivery records the delivery state of the account's messages. It skips inactive receipts: they come from an idle linked device,
-// the phone sends its own, and apps show no check mark for them.
+// acks has the delivery state that each kind of receipt reports. It lacks inactive receipts: they come from an idle linked device, the
+// phone sends its own, and apps show no check mark for them.
+var acks = map[types.ReceiptType]account.Ack{
+	types.ReceiptTypeDelivered: account.AckDevice,
+	types.ReceiptTypeRead:      account.AckRead,
+	types.ReceiptTypePlayed:    account.AckPlayed,
+}
+
+// recordDelivery records the delivery state of the account's messages.
 func (rc *Receiver) recordDelivery(connCtx context.Context, client *whatsmeow.Client, e *events.Receipt) {
-	r := account.Receipt{MessageIDs: e.MessageIDs, Group: e.IsGroup, At: e.Timestamp}
-	switch e.Type {
-	case types.ReceiptTypeDelivered:
-		r.Ack = account.AckDevice
-	case types.ReceiptTypeRead:
-		r.Ack = account.AckRead
-	case types.ReceiptTypePlayed:
-		r.Ack = account.AckPlayed
-	default:
+	ack, ok := acks[e.Type]
+	if !ok {
 		return
 	}
+
+	r := account.Receipt{MessageIDs: e.MessageIDs, Group: e.IsGroup, At: e.Timestamp, Ack: ack}
 	people := addr.People(connCtx, client)
 	r.By, _ = people.Chat(e.Sender, e.SenderAlt)
 	r = addr.InReceipt(r, people, e.Chat, e.SenderAlt)
