@@ -19,7 +19,7 @@ const (
 	slowAutoReplyDelay = 15 * time.Second // for a long text after a quiet period, when the phone may have been asleep
 	longText           = 40               // characters
 	quietPeriod        = time.Hour
-	typingPeriod       = time.Minute // for this long after a person's line, a short text is theirs too
+	typingPeriod       = 10 * time.Second // for this long after a person's line, a short text is theirs too
 )
 
 // isAutoReply reports whether a line that follows the earlier ones is a greeting or an away message.

@@ -114,10 +114,10 @@ func (ms *Missed) HoldNames(ctx context.Context, names map[types.JID]string) err
 
 // Flush stores all held messages, and returns the result since its last success. Live messages can pass between two chats.
 func (ms *Missed) Flush(ctx context.Context) (result Recovered, err error) {
-	var chats []heldMessage // the first message of each
+	var chats []heldMessage // the last message of each, which orders the list of chats
 	err = ms.locked(ctx, func() error {
 		for _, held := range ms.chats {
-			chats = append(chats, slices.MinFunc(held, heldMessage.compare))
+			chats = append(chats, slices.MaxFunc(held, heldMessage.compare))
 		}
 		return nil
 	})
