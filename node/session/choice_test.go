@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"testing"
+	"time"
 
 	"session-manager/bench/emulator/phone"
 	"session-manager/node/account"
@@ -73,6 +74,7 @@ func TestTextRepliesSelectOptions(t *testing.T) {
 	fx.waitShown(friend, second)
 	check("2", "", "tomorrow", second)
 	check("2", plain, "", "")
+	acct.backdate(time.Minute) // an immediate reply would be a greeting
 	before := acct.eventCount()
 	if _, err := fx.emu.SendMessage(mine, friend, "by hand"); err != nil {
 		t.Fatal(err)
