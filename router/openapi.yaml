@@ -12399,6 +12399,7 @@ components:
             reason:
               $ref: "#/components/schemas/CallEndedReason"
               description: "`answered` means on the phone or another device. `rejected` includes rejections through the API."
+            auto_rejected: {type: boolean, description: "`true` if the setting `reject_calls` rejected the call. Chats show it as missed."}
     CallEndedReason: {description: Why a call stopped ringing., type: string, enum: [missed, answered, rejected]}
     ChannelMessagePayload:
       description: A post in a channel.

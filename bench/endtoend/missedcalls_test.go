@@ -78,6 +78,23 @@ func TestAutomaticReceiptsLeaveAMissedCallUnread(t *testing.T) {
 	f.wantIn("GET", "/chats?calls=true", nil, 200, `"unread":1`)
 }
 
+func TestAutomaticallyRejectedCallIsAnUnreadChat(t *testing.T) {
+	t.Parallel()
+	for _, database := range []string{cluster.SQLite, cluster.Postgres} {
+		t.Run(database, func(t *testing.T) {
+			t.Parallel()
+			f := joinShared(t, database, 1).withOutbox()
+			f.set(settings{"reject_calls": true, "reject_calls_text": "Please write"})
+			_, err := f.Emulator.Call(waitCtx(t), f.ana, phone.CallRequest{To: cluster.NumberOf(f.c)})
+			f.must(err)
+			f.wantChat(f.ana, "Please write")
+
+			f.wantIn("GET", "/chats?calls=true", nil, 200, `"unread":1`)
+			f.wantIn("GET", "/chats/"+f.ana+"/messages?calls=true", nil, 200, `"type":"missed_call"`)
+		})
+	}
+}
+
 // missedCallsAreListed checks that an owner of either release records a missed call, and erases it with its caller.
 func (f *rollingFixture) missedCallsAreListed() func(*cluster.Node) {
 	return func(n *cluster.Node) {

@@ -27,6 +27,9 @@ const (
 	CallMissed   CallEnd = "missed"   // no one answered
 	CallAnswered CallEnd = "answered" // on the phone, or on another linked device
 	CallRejected CallEnd = "rejected" // on the phone, on another linked device, or through this API
+
+	// CallAutoRejected means that the setting reject_calls rejected the call before anyone could answer. Its reason is CallRejected.
+	CallAutoRejected CallEnd = "auto_rejected"
 )
 
 // NewCall returns the payload of a call.
@@ -67,6 +70,11 @@ func (c *Call) Caller() (lid, pn types.JID) {
 
 // Ended returns the payload of call.ended.
 func (c *Call) Ended(how CallEnd, at time.Time) []byte {
+	reason := how
+	if how == CallAutoRejected {
+		reason = CallRejected
+	}
+
 	return encode(&struct {
 		ID    string `json:"id"`
 		Chat  string `json:"chat"`
@@ -77,7 +85,9 @@ func (c *Call) Ended(how CallEnd, at time.Time) []byte {
 		At     string  `json:"timestamp"`
 		Missed bool    `json:"missed"`
 		Reason CallEnd `json:"reason"`
-	}{c.ID, c.Chat, c.From, c.Group, c.Person, c.Video, Time(at), how == CallMissed, how})
+
+		AutoRejected bool `json:"auto_rejected,omitempty"`
+	}{c.ID, c.Chat, c.From, c.Group, c.Person, c.Video, Time(at), how == CallMissed, reason, how == CallAutoRejected})
 }
 
 // The types of the lines that missed calls have in a chat. No event has them.

@@ -21,6 +21,9 @@ func TestCall(t *testing.T) {
 	}
 	checkJSON(t, "ended", stored.Ended(CallMissed, noon.Add(time.Minute)), `{"id":"C1","chat":"52@s.whatsapp.net","from":"52@s.whatsapp.net",
 		"is_group":false,"phone":"52","lid":"520@lid","video":true,"timestamp":"2026-01-02T12:01:00.000Z","missed":true,"reason":"missed"}`)
+	checkJSON(t, "rejected", stored.Ended(CallAutoRejected, noon), `{"id":"C1","chat":"52@s.whatsapp.net","from":"52@s.whatsapp.net",
+		"is_group":false,"phone":"52","lid":"520@lid","video":true,"timestamp":"2026-01-02T12:00:00.000Z","missed":false,"reason":"rejected",
+		"auto_rejected":true}`)
 	call.GroupJID = group
 	if c := NewCall(call, false, true, testPeople); c.Chat != group.String() || !c.Group || !c.Offline {
 		t.Errorf("group call: got %+v", c)

@@ -31,7 +31,7 @@ func (cs *Calls) Reject(ctx context.Context, id string) error {
 	if !c.mayRing() {
 		return account.ErrNoCall
 	}
-	if err := cs.conn.SafeCall(func() error { return cs.reject(ctx, client, &c.Call) }); err != nil {
+	if err := cs.conn.SafeCall(func() error { return cs.reject(ctx, client, &c.Call, payload.CallRejected) }); err != nil {
 		return cs.conn.CheckError(err)
 	}
 	// If this fails, the event is stored when WhatsApp ends the call.
@@ -41,7 +41,7 @@ func (cs *Calls) Reject(ctx context.Context, id string) error {
 
 // reject tells the caller that the account is busy. WhatsApp then ends the call on all devices, unless it comes from
 // WhatsApp Web.
-func (cs *Calls) reject(ctx context.Context, client *whatsmeow.Client, c *payload.Call) error {
+func (cs *Calls) reject(ctx context.Context, client *whatsmeow.Client, c *payload.Call, how payload.CallEnd) error {
 	if err := cs.conn.Hold.Check(time.Now()); err != nil {
 		return err
 	}
@@ -49,11 +49,11 @@ func (cs *Calls) reject(ctx context.Context, client *whatsmeow.Client, c *payloa
 	if lid.IsEmpty() {
 		lid = pn
 	}
-	mark := func(rejected bool) { cs.recent.update(c.ID, func(c *callState) { c.rejected = rejected }) }
-	mark(true) // mark first: WhatsApp may report the end of the call before RejectCall returns
+	mark := func(how payload.CallEnd) { cs.recent.update(c.ID, func(c *callState) { c.rejection = how }) }
+	mark(how) // mark first: WhatsApp may report the end of the call before RejectCall returns
 	err := client.RejectCall(ctx, lid, c.ID)
 	if err != nil {
-		mark(false)
+		mark("")
 	}
 	return err
 }
@@ -64,11 +64,11 @@ func (cs *Calls) autoReject(connCtx context.Context, client *whatsmeow.Client, c
 	if !settings.RejectCalls {
 		return
 	}
-	if err := cs.reject(connCtx, client, c); err != nil {
+	if err := cs.reject(connCtx, client, c, payload.CallAutoRejected); err != nil {
 		cs.conn.Log.Warn("rejecting a call failed", "err", err)
 		return
 	}
-	cs.endCall(connCtx, c, payload.CallRejected, time.Now())
+	cs.endCall(connCtx, c, payload.CallAutoRejected, time.Now())
 	if settings.RejectCallsText != "" && !c.Group && !settings.Plan.Suspended {
 		cs.conn.Node.Work.Go(func() { cs.Reply(c, settings.RejectCallsText) })
 	}

@@ -52,9 +52,9 @@ const (
 // callState is a call that is ringing or rang recently.
 type callState struct {
 	payload.Call
-	since    time.Time // when it began to ring, by this node's clock if that is known
-	rejected bool      // rejected by this session
-	ended    bool      // call.ended is stored
+	since     time.Time       // when it began to ring, by this node's clock if that is known
+	rejection payload.CallEnd // how this session rejected it, or ""
+	ended     bool            // call.ended is stored
 }
 
 // mayRing reports whether the call may still be ringing.
@@ -193,8 +193,8 @@ func (cs *Calls) incomingCall(ctx context.Context, id string) (callState, error)
 // endCall stores the end of a call, once. A call that this session rejected counts as rejected even if WhatsApp reports
 // it as missed.
 func (cs *Calls) endCall(ctx context.Context, c *payload.Call, how payload.CallEnd, at time.Time) bool {
-	if state, _ := cs.recent.get(c.ID); state.rejected && how == payload.CallMissed {
-		how = payload.CallRejected
+	if state, _ := cs.recent.get(c.ID); state.rejection != "" && how != payload.CallAnswered {
+		how = state.rejection
 	}
 	if !cs.putCall(ctx, c, account.EventCallEnded, c.ID+" ended", at, c.Ended(how, at)) {
 		return false
