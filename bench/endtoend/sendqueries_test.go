@@ -89,6 +89,29 @@ func TestServerErrorForOnePhoneStopsOnlyAPrivateMessage(t *testing.T) {
 	f.wantChat(member, "group") // the phone asks for the message again
 }
 
+func TestServerErrorForAllMembersOfAGroup(t *testing.T) {
+	t.Parallel()
+	failure := fault.Fault{XMLNS: "encrypt", Tag: "key", Code: 500, Nested: true}
+	for name, send := range map[string]func(*outboxFixture, object){
+		"is temporary if nothing was sent": func(f *outboxFixture, body object) { f.postDespite(failure, "/send", body) },
+		"is no failure if WhatsApp has the message": func(f *outboxFixture, body object) {
+			f.deliver(f.addPhone("Eva"), "hola") // the account's own phone is now known
+			f.failNextQuery(failure)
+			f.call("POST", "/send", body, http.StatusOK, nil)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := joinShared(t, singleNode, 1).withOutbox()
+			group, err := f.Emulator.AddGroup(waitCtx(t), "Team", []string{cluster.NumberOf(f.c), f.ana})
+			f.must(err)
+
+			send(f, textTo(group, "group"))
+			f.wantChat(f.ana, "group")
+		})
+	}
+}
+
 func (f *outboxFixture) failNextQuery(failure fault.Fault) {
 	f.t.Helper()
 	failure.Kind = fault.IQ

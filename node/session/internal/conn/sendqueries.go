@@ -1,6 +1,7 @@
 package conn
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -24,11 +25,12 @@ type queryWatch struct {
 	isPrivate bool
 	cancel    context.CancelFunc
 	failure   atomic.Pointer[error] // the first one
+	tolerated atomic.Pointer[error] // a server error for a device that the message can do without
 }
 
 // WatchQueries returns a context for SendMessage that is canceled when a query for devices or keys fails temporarily. The caller holds the
-// send lock, and must call end, which returns the query's untranslated error, or nil. After a query, the store uses the context to get the
-// send's slot back.
+// send lock, and must call end, which returns the query's untranslated error, or nil. That error matters only if the message was encrypted
+// for no device. After a query, the store uses the context to get the send's slot back.
 func (c *Conn) WatchQueries(ctx context.Context, to types.JID) (_ context.Context, end func() error) {
 	ctx, cancel := context.WithCancel(sendlimit.WithAccount(ctx, c.Sends))
 	w := &queryWatch{isPrivate: to.Server != types.GroupServer && to != types.StatusBroadcastJID, cancel: cancel}
@@ -37,7 +39,7 @@ func (c *Conn) WatchQueries(ctx context.Context, to types.JID) (_ context.Contex
 	return ctx, func() error {
 		c.queryWatch.Store(nil)
 		cancel()
-		if err := w.failure.Load(); err != nil {
+		if err := cmp.Or(w.failure.Load(), w.tolerated.Load()); err != nil {
 			return *err
 		}
 		return nil
@@ -74,13 +76,17 @@ func (c *Conn) inspectQueryResult(n *waBinary.Node) {
 	}
 }
 
-// inspectUsers looks for an error at path in each entry of a list. A server error for a single device may last, so it counts only for a
-// phone in a private chat. Otherwise one member could block a whole group.
+// inspectUsers looks for an error at path in each entry of a list. A server error for a single device may last, so it cancels the message
+// only for a phone in a private chat. Otherwise one member could block a whole group.
 func (w *queryWatch) inspectUsers(list waBinary.Node, path ...string) {
 	for _, user := range list.GetChildrenByTag("user") {
 		isEssential := w.isPrivate && user.AttrGetter().OptionalJIDOrEmpty("jid").Device == 0
-		if err := nestedError(user, path...); err != nil && (isEssential || err.Code == CodeRateOverLimit) {
+		switch err := nestedError(user, path...); {
+		case err == nil:
+		case isEssential || err.Code == CodeRateOverLimit:
 			w.fail(err)
+		case err.Code >= 500:
+			w.tolerated.Store(new(error(err)))
 		}
 	}
 }

@@ -210,18 +210,3 @@ func (r *Rosters) HasAdmin(ctx context.Context, client *whatsmeow.Client, group 
 func UsesPhoneNumbers(client *whatsmeow.Client, chat types.JID) bool {
 	return conn.GroupUsesPhoneNumbers(client, chat)
 }
-
-// IsOnlyMember reports whether the account is the only member of a group.
-func (r *Rosters) IsOnlyMember(ctx context.Context, client *whatsmeow.Client, to types.JID, own []types.JID) bool {
-	if to.Server != types.GroupServer {
-		return false
-	}
-	var group *types.GroupInfo
-	if err := r.conn.SafeCall(func() (err error) {
-		group, err = client.GetGroupInfo(ctx, to)
-		return err
-	}); err != nil {
-		return false
-	}
-	return !slices.ContainsFunc(group.Participants, func(member types.GroupParticipant) bool { return !addr.IsOneOf(member, own) })
-}

@@ -93,7 +93,7 @@ func (s *Sender) attempt(to types.JID, content *waE2E.Message, send account.Send
 	res.stored, res.err = len(addresses) > 0, err
 	unsent := !res.stored && !res.duplicate && ctx.Err() == nil // nothing was transmitted, and neither a timeout nor the store is the cause
 	switch cause := context.Cause(ctx); {
-	case err == nil && !reachedSomeone(res.to, own, addresses) && !s.rosters.IsOnlyMember(ctx, client, res.to, own):
+	case err == nil && !reachedSomeone(res.to, own, addresses):
 		res.err = account.ErrNoRecipientDevice
 	case err == nil:
 		res.sent = account.Sent{MessageID: response.ID, Timestamp: response.Timestamp.UTC()}
@@ -140,8 +140,12 @@ func isSocketError(err error) bool {
 }
 
 // reachedSomeone reports whether a ratchet was stored for another person's device. For a message to the account itself,
-// its own devices count.
+// its own devices count. A group needs none: WhatsApp delivers to all members, and those without the key ask for the message again.
 func reachedSomeone(to types.JID, own []types.JID, addresses []string) bool {
+	if to.Server == types.GroupServer {
+		return true
+	}
+
 	mine := make(map[string]bool)
 	for _, jid := range own {
 		mine[jid.SignalAddressUser()] = true
