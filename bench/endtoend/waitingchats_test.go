@@ -89,7 +89,7 @@ func TestADismissedChatNoLongerWaits(t *testing.T) {
 			t.Parallel()
 			f := joinShared(t, cluster.SQLite, 1).withOutbox()
 			f.changeOnPhone(phone.AppStateChange{ShareKeys: true})
-			f.call("DELETE", "/chats/"+f.addPhone("Ben"), nil, http.StatusNoContent, nil) // a collection's first sync reports no changes
+			f.call("DELETE", "/chats/"+f.addPhone("Ben"), nil, http.StatusNoContent, nil) // a collection's first change takes another path
 			f.hear(f.ana, "Buy now")
 			f.wantChat(cluster.NumberOf(f.c), "Buy now")
 			f.missCall(f.ana)
@@ -108,7 +108,7 @@ func TestThePhoneMarksAChatThatEndsWithAReminder(t *testing.T) {
 	f := joinShared(t, cluster.SQLite, 1).withOutbox()
 	own := cluster.NumberOf(f.c)
 	f.changeOnPhone(phone.AppStateChange{ShareKeys: true})
-	f.call("PATCH", "/chats/"+f.ana, object{"pinned": true}, http.StatusOK, nil) // a collection's first sync reports no changes
+	f.call("PATCH", "/chats/"+f.ana, object{"pinned": true}, http.StatusOK, nil) // a collection's first change takes another path
 
 	f.hear(f.ana, "Hi")
 	f.waitItem(f.enqueue(textTo(f.ana, "See you tomorrow")).ID, "sent")

@@ -173,6 +173,8 @@ func (s *Session) handleNotification(connCtx context.Context, client *whatsmeow.
 				return false
 			}
 		}
+	case *events.AppStateSyncComplete:
+		s.chatState().HandleFullSync(connCtx, client, e)
 	case *events.AppStateSyncError:
 		s.appSync.RepairBuiltin(connCtx, client, e)
 	case *events.MediaRetry:

@@ -4,7 +4,6 @@ import (
 	"log/slog"
 	"slices"
 	"testing"
-	"time"
 
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/referee"
@@ -123,11 +122,8 @@ func TestMarkingAChatOnThePhoneResetsUnread(t *testing.T) {
 	t.Parallel()
 	r := newReader(t).link()
 	r.write(friend, mine)
-	r.eventually("the chat to be read", func() bool { // whatsmeow reports no changes from a collection's first sync
-		r.must(r.emu.MarkChat(mine, phone.ChatMark{To: friend}))
-		time.Sleep(50 * time.Millisecond) // only limits the rate of changes; a later attempt sees a mark that arrives late
-		return r.unread(mine) == nil
-	})
+	r.must(r.emu.MarkChat(mine, phone.ChatMark{To: friend}))
+	r.waitUnread(mine)
 }
 
 func TestMarkingAWholeGroupSendsAReceiptToEachAuthor(t *testing.T) {

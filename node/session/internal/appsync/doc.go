@@ -35,6 +35,7 @@
 //
 // An account follows a collection from its first Read or Write, or from the time that a webhook names one of its events, until the device
 // is unlinked (follow.go). Other accounts make no queries for this package's tables, and have no goroutines or timers for them.
+// Peek reads a collection once without following it, for the changes that a full fetch of whatsmeow's copy hides.
 //
 // # Failures
 //

@@ -202,3 +202,33 @@ func (s *Syncer) syncForRequest(ctx context.Context, client *whatsmeow.Client, n
 	}
 	return state, s.notReady(err)
 }
+
+// Peek returns all current entries of a collection, in any order, without making the account follow it.
+func (s *Syncer) Peek(ctx context.Context, client *whatsmeow.Client, name appstate.WAPatchName) ([]Entry, error) {
+	followed, err := s.Follows(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	if followed {
+		return s.Read(ctx, name)
+	}
+
+	select {
+	case s.cfg.Shared.firstFetches <- struct{}{}:
+		defer func() { <-s.cfg.Shared.firstFetches }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	d := s.newDraft(client, name, account.Collection{})
+	if err := d.fetch(ctx, true); err != nil {
+		return nil, err
+	}
+
+	var entries []Entry
+	for _, v := range d.values {
+		if v.Value != nil {
+			entries = append(entries, v.Entry)
+		}
+	}
+	return entries, nil
+}
