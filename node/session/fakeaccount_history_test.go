@@ -29,6 +29,16 @@ func (acct *fakeAccount) PutChunk(_ context.Context, p account.HistoryChunk) err
 	return nil
 }
 
+func (acct *fakeAccount) Nonce(context.Context) (nonce string, err error) {
+	err = acct.db.QueryRow("SELECT companion_meta_nonce FROM whatsmeow_device").Scan(&nonce)
+	return nonce, err
+}
+
+func (acct *fakeAccount) PutNonce(_ context.Context, nonce string) error {
+	_, err := acct.db.Exec("UPDATE whatsmeow_device SET companion_meta_nonce = $1", nonce)
+	return err
+}
+
 func (acct *fakeAccount) HasChunks() bool {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()

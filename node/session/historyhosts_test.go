@@ -59,3 +59,26 @@ func TestLostHistoryChunkIsUploadedAgainAndThenDeleted(t *testing.T) {
 		t.Errorf("the hosts still have %d chunks", left)
 	}
 }
+
+func TestHistoryChunksAreDeletedWithThePhonesNonce(t *testing.T) {
+	t.Parallel()
+	r := newReader(t).link()
+	share := func(nonce *string) {
+		chunk := historyChunk(1, 1)
+		chunk.CompanionMetaNonce = nonce
+		r.must(r.emu.ShareHistory(mine, chunk))
+		r.write(friend, mine) // arrives after the announcement
+		r.eventually("the import", func() bool {
+			key, _, err := r.stored.History.NextChunk(t.Context(), nil)
+			return err == nil && key == nil
+		})
+	}
+
+	share(new("secret"))
+	r.must(r.session.conn.Current().Client.Store.Save(t.Context())) // must keep the nonce
+	share(nil)
+	share(nil) // its deletion may still be in flight
+	if left := r.emu.Media.Drop(""); left > 1 {
+		t.Errorf("the hosts still have %d chunks", left)
+	}
+}

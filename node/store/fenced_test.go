@@ -170,6 +170,7 @@ func accountWrites(a *store.Account, device *wastore.Device) map[string]func(ctx
 		"PutProgress": func(ctx context.Context) error {
 			return a.History.PutProgress(ctx, account.HistoryImport{State: account.HistoryDone})
 		},
+		"PutNonce": func(ctx context.Context) error { return a.History.PutNonce(ctx, "late") },
 		"PutPairs": func(ctx context.Context) error {
 			return a.History.PutPairs(ctx, []wastore.LIDMapping{{LID: storetest.LID(901), PN: storetest.Phone(901)}})
 		},

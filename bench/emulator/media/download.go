@@ -59,6 +59,8 @@ func (h *Hosts) remove(rec *recorder, r *http.Request) {
 		writeFault(rec, f)
 	case !h.validAuth(q.Get("auth")):
 		writeError(rec, http.StatusUnauthorized, "AUTH", "auth is wrong or has ended")
+	case q.Has("e_handle") && q.Get("e_handle") != h.ChunkHandle(r.Header.Get("Companion_User_Secret")): // the real response is unknown
+		writeError(rec, http.StatusForbidden, "AUTH", "the nonce doesn't match the handle")
 	case err != nil || !hashMatches(r.PathValue("token"), name):
 		writeError(rec, http.StatusNotFound, "PATH", "no such file")
 	default:

@@ -34,6 +34,9 @@ func (h *Hosts) validPath(path string, q url.Values) bool {
 	return err == nil && ok && h.Now().Unix() <= end && h.validSignature(signature, path, q.Get("oe"))
 }
 
+// ChunkHandle returns the handle of a history chunk that only a device with this nonce may delete.
+func (h *Hosts) ChunkHandle(nonce string) string { return h.sign("handle", nonce) }
+
 // Auth returns a token that authorizes uploads.
 func (h *Hosts) Auth() string {
 	h.mu.Lock()

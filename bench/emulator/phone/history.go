@@ -71,6 +71,7 @@ func (p *Phone) announceChunk(chunk *waHistorySync.HistorySync, inlineChunk bool
 	notice := &waE2E.HistorySyncNotification{
 		SyncType: waE2E.HistorySyncType(chunk.GetSyncType()).Enum(), ChunkOrder: chunk.ChunkOrder, Progress: chunk.Progress,
 	}
+	notice.EncHandle = p.chunkHandle(chunk)
 	if inlineChunk {
 		notice.InitialHistBootstrapInlinePayload = packed.Bytes()
 	} else {

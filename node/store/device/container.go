@@ -135,14 +135,13 @@ func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error
 }
 
 // updateDevice saves the fields that can change after pairing. whatsmeow's goroutines may save a device after its logout or ban, so this
-// does nothing unless the account still has the device.
+// does nothing unless the account still has the device. It leaves the nonce to History.PutNonce.
 func (c *Container) updateDevice(ctx context.Context, d *wastore.Device) error {
 	return c.guard.Transact(ctx, func(ctx context.Context) error {
 		_, err := c.guard.DB.Exec(ctx, `UPDATE whatsmeow_device
-			SET lid = $3, platform = $4, business_name = $5, push_name = $6, lid_migration_ts = $7, companion_meta_nonce = $8
+			SET lid = $3, platform = $4, business_name = $5, push_name = $6, lid_migration_ts = $7
 			WHERE jid = $2 AND jid = (SELECT jid FROM clientes WHERE cliente = $1)`,
-			int64(c.guard.Hold.Cliente()), d.ID.String(), d.LID, d.Platform, d.BusinessName, d.PushName, d.LIDMigrationTimestamp,
-			d.CompanionMetaNonce)
+			int64(c.guard.Hold.Cliente()), d.ID.String(), d.LID, d.Platform, d.BusinessName, d.PushName, d.LIDMigrationTimestamp)
 		return err
 	})
 }

@@ -24,6 +24,14 @@ func (c *Conn) blobClient() *http.Client {
 	}
 }
 
+type mediaNonceKey struct{}
+
+// WithMediaNonce returns a context with which DeleteMedia sends the device's companionMetaNonce. whatsmeow takes that from a field of the
+// device, which can't be set safely while its goroutines save the device.
+func WithMediaNonce(ctx context.Context, nonce string) context.Context {
+	return context.WithValue(ctx, mediaNonceKey{}, nonce)
+}
+
 // blobTransport limits the size of responses, and cancels requests when the session ends.
 type blobTransport struct {
 	next    http.RoundTripper
@@ -40,7 +48,11 @@ func (b blobTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	stop := context.AfterFunc(b.session, cancel)
 	context.AfterFunc(ctx, func() { stop() }) // the client's timeout ends ctx at the latest
 
-	resp, err := b.next.RoundTrip(r.WithContext(ctx))
+	r = r.Clone(ctx)
+	if nonce, ok := ctx.Value(mediaNonceKey{}).(string); ok {
+		r.Header.Set("Companion_User_Secret", nonce)
+	}
+	resp, err := b.next.RoundTrip(r)
 	if err != nil {
 		return nil, err
 	}

@@ -36,6 +36,8 @@ type Visitor struct {
 	Token  func(wastore.PrivacyToken) error
 	Secret func(wastore.MessageSecretInsert) error
 	Salt   func([]byte) error
+	// Nonce receives the secret with which the device deletes chunks from the media hosts. It may be nil.
+	Nonce func(string) error
 	// Timer receives the disappearing-message timer of a direct chat, and when it was set, in Unix seconds, or 0 if
 	// unknown.
 	Timer func(jid types.JID, seconds uint32, since int64) error
@@ -92,6 +94,12 @@ func (v Visitor) read(f *fields) error {
 			return v.name(f.nested(head))
 		case 15:
 			return v.pair(f.nested(head))
+		case 16:
+			nonce, err := f.text(head, maxToken)
+			if err == nil && nonce != "" && v.Nonce != nil {
+				err = v.Nonce(nonce)
+			}
+			return err
 		case 19:
 			salt, err := f.bytes(head, maxToken)
 			if err == nil && len(salt) > 0 {

@@ -77,6 +77,12 @@ func (im *Importer) deleteFile(ctx context.Context, client *whatsmeow.Client, ch
 	if chunk.GetDirectPath() == "" {
 		return
 	}
+
+	if chunk.GetEncHandle() != "" {
+		if nonce, err := im.store.Nonce(ctx); err == nil && nonce != "" {
+			ctx = conn.WithMediaNonce(ctx, nonce)
+		}
+	}
 	ctx, cancel := context.WithTimeout(ctx, deleteTimeout)
 	defer cancel()
 

@@ -35,6 +35,9 @@ type Store interface {
 	NextChunk(ctx context.Context, after []byte) (key, announcement []byte, err error)
 	// MarkChunkDone deletes the announcement with that key.
 	MarkChunkDone(ctx context.Context, key []byte) error
+	// Nonce returns the secret with which the device deletes chunks from the media hosts, or "" if the phone has sent none.
+	Nonce(ctx context.Context) (string, error)
+	PutNonce(ctx context.Context, nonce string) error
 	// Progress returns the progress of the import, which is zero if none has begun since the last link.
 	Progress(ctx context.Context) (account.HistoryImport, error)
 	PutProgress(ctx context.Context, p account.HistoryImport) error

@@ -45,7 +45,8 @@ func (im *Importer) readChunk(
 			b.secrets = append(b.secrets, secret)
 			return b.flushIfFull()
 		},
-		Salt: func(salt []byte) error { return client.Store.NCTSalt.PutNCTSalt(ctx, salt) },
+		Salt:  func(salt []byte) error { return client.Store.NCTSalt.PutNCTSalt(ctx, salt) },
+		Nonce: func(nonce string) error { return im.store.PutNonce(ctx, nonce) },
 		Timer: func(jid types.JID, seconds uint32, since int64) error {
 			return im.timers.SaveFromHistory(ctx, jid, seconds, since)
 		},
