@@ -208,6 +208,7 @@ paths:
                   restricted_accounts: {total: 0, items: []}
                   offline_accounts: {total: 0, items: []}
                   offline_phones: {total: 0, items: []}
+                  incomplete_gaps: {total: 0, items: []}
                   suspended_accounts: {total: 0, items: []}
                   stuck_outboxes: {total: 0, items: []}
                   paused_outboxes: {total: 0, items: []}
@@ -8053,6 +8054,9 @@ components:
         offline_phones:
           $ref: "#/components/schemas/AccountProblems"
           description: Accounts whose phone has been silent for 10 days. WhatsApp unlinks them after 14.
+        incomplete_gaps:
+          $ref: "#/components/schemas/AccountProblems"
+          description: Accounts that were linked again in the last 7 days, and whose `last_gap` is `incomplete`.
         suspended_accounts:
           $ref: "#/components/schemas/AccountProblems"
           description: Accounts that an operator has suspended.
@@ -11137,6 +11141,8 @@ components:
 
         An unlinked account whose QR code expires returns to `DISCONNECTED_LOGOUT` without an event, so that each unlink is reported once.
         A deleted account's last status is `DISCONNECTED_LOGOUT`, with the reason `ACCOUNT_DELETED`.
+
+        If some messages from while the account was unlinked weren't recovered, `READY` is repeated with `last_gap`.
       allOf:
         - {$ref: "#/components/schemas/EventEnvelope"}
         - type: object
@@ -12222,6 +12228,9 @@ components:
           type: string
           format: date-time
           description: When a linked account went offline. `READY` has it after an outage of 10 seconds or more.
+        last_gap:
+          $ref: "#/components/schemas/AccountGap"
+          description: Present only when the recovery of missed messages has just ended as `incomplete`.
     SessionQrPayload:
       description: A QR code for linking.
       type: object

@@ -49,6 +49,11 @@ func (f *gapFixture) unlink() {
 	f.waitBody(f.c, "/session", `"last_phone":"`)
 }
 
+func (f *gapFixture) logOut() {
+	f.t.Helper()
+	f.mustCommand(f.node, "POST", "/session/logout", f.c, http.StatusOK)
+}
+
 func (f *gapFixture) write(from, text string) string {
 	f.t.Helper()
 	id, err := f.Emulator.SendMessage(waitCtx(f.t), from, f.own, text)
@@ -171,30 +176,89 @@ func TestGapIsSkippedExceptForOptOuts(t *testing.T) {
 	t.Parallel()
 	onBothDatabases(t, func(t *testing.T, o *outboxFixture) {
 		f := o.withGaps()
-		logOut := func() { f.mustCommand(f.node, "POST", "/session/logout", f.c, http.StatusOK) }
-		turnOff := func() {
-			f.set(settings{"recover_missed": false})
-			f.unlink()
-		}
-		for _, end := range []func(){logOut, turnOff} {
-			ben := f.addPhone("Ben")
-			end()
-			stop := gapText("stop", false, time.Now())
-			offer := f.enqueue(textTo(ben, "offer"))
-			f.link(f.own)
-			f.shareChunk(1, importedChats{ben: {stop}})
-			f.shareLastChunk()
-
-			f.waitFailure(offer.ID, "failed", "RECIPIENT_OPTED_OUT")
-			f.waitGap("skipped", 0)
-			f.wantImported()
-		}
-
+		f.set(settings{"recover_missed": false})
 		f.unlink()
+		stop := gapText("stop", false, time.Now())
+		offer := f.enqueue(textTo(f.ana, "offer"))
+		f.link(f.own)
+		f.shareChunk(1, importedChats{f.ana: {stop}})
+		f.shareLastChunk()
+
+		f.waitFailure(offer.ID, "failed", "RECIPIENT_OPTED_OUT")
+		f.waitGap("skipped", 0)
+		f.wantImported()
+	})
+}
+
+func TestGapOfAShortLogoutIsRecovered(t *testing.T) {
+	t.Parallel()
+	f := joinShared(t, cluster.Postgres, 1).withOutbox().withGaps()
+	f.logOut()
+	order := gapText("a cake", false, time.Now())
+	f.link(f.own)
+	f.shareChunk(1, importedChats{f.ana: {order}})
+	f.shareLastChunk()
+
+	f.waitGap("recovered", 1)
+	f.wantImported("a cake [missed]")
+}
+
+func TestIncompleteGapIsReportedAndRecoveredByTheNextLink(t *testing.T) {
+	t.Parallel()
+	f := joinShared(t, cluster.Postgres, 1).withOutbox().withGaps()
+	ben := f.addPhone("Ben")
+	f.unlink()
+	at := time.Now()
+	order := gapText("a cake", false, at)
+	testwait.Eventually(t, "the next second", func() bool { return time.Now().Unix() > at.Unix() })
+	f.link(f.own)
+	lost := &waHistorySync.HistorySync{SyncType: waHistorySync.HistorySync_RECENT.Enum(), ChunkOrder: new(uint32(1))}
+	lost.ProtoReflect().SetUnknown([]byte{0xc3, 0x3e, 0xc4, 0x3e}) // a protobuf group, which makes the chunk unreadable
+	f.must(f.Emulator.ShareHistory(waitCtx(t), f.own, lost))
+	f.shareChunk(2, importedChats{f.ana: {order}})
+	f.shareLastChunk()
+
+	f.waitGap("incomplete", 1)
+	f.waitBody(f.c, "/overview", `"incomplete_gaps":{"total":1,`)
+	testwait.Eventually(t, "the event", func() bool {
+		all := f.eventsSoFar("session.status")
+		last := all[len(all)-1].Payload
+		return last["state"] == "READY" && strings.Contains(fmt.Sprint(last["last_gap"]), "state:incomplete")
+	})
+
+	f.logOut()
+	offer := f.enqueue(textTo(ben, "offer"))
+	f.link(f.own)
+	f.shareChunk(1, importedChats{f.ana: {gapText("cancel", false, at), order}})
+	f.shareChunk(2, importedChats{ben: {gapText("stop", false, at)}})
+	f.shareLastChunk()
+
+	f.waitGap("recovered", 3)
+	f.waitFailure(offer.ID, "failed", "RECIPIENT_OPTED_OUT")
+	f.waitBody(f.c, "/overview", `"incomplete_gaps":{"total":0,`)
+	f.wantImported("a cake [missed]", "stop [missed]", "cancel [missed]")
+}
+
+func TestGapResumesAfterTheWrongPhone(t *testing.T) {
+	t.Parallel()
+	onBothDatabases(t, func(t *testing.T, o *outboxFixture) {
+		f := o.withGaps()
+		f.unlink()
+		stop := gapText("stop", false, time.Now())
 		f.link(f.addPhone("Another shop"))
 		if body := f.call("GET", "/session", nil, http.StatusOK, nil); strings.Contains(body, "last_gap") {
 			t.Errorf("another number has a gap: %s", body)
 		}
+
+		f.logOut()
+		f.link(f.own)
+		offer := f.enqueue(textTo(f.ana, "offer"))
+		f.shareChunk(1, importedChats{f.ana: {stop}})
+		f.shareLastChunk()
+
+		f.waitGap("recovered", 1)
+		f.waitFailure(offer.ID, "failed", "RECIPIENT_OPTED_OUT")
+		f.wantImported("stop [missed]")
 	})
 }
 

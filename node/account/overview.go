@@ -40,6 +40,7 @@ type Overview struct {
 	FailingWebhooks, MissedEvents                Sample[Webhook]
 
 	OfflinePhones     Sample[Problem]
+	IncompleteGaps    Sample[Problem]
 	WaitingChats      Sample[Problem]
 	SuspendedAccounts Sample[Problem]
 

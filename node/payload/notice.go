@@ -48,8 +48,24 @@ func Online(e *events.Presence, people People) []byte {
 	return encode(&p)
 }
 
-// Status returns the payload of session.status. previous is the state in the previous event, "" if there was none.
-func Status(now account.Snapshot, previous account.State) []byte {
+// Gap is the last_gap of an account.
+type Gap struct {
+	From     string           `json:"from"`
+	To       string           `json:"to"`
+	State    account.GapState `json:"state"`
+	Messages int              `json:"messages"`
+}
+
+// NewGap returns nil for the zero gap.
+func NewGap(g account.Gap) *Gap {
+	if g.State == "" {
+		return nil
+	}
+	return &Gap{Time(g.From), Time(g.To), g.Outcome(), g.Messages}
+}
+
+// Status returns the payload of session.status. previous is the state in the previous event, "" if there was none. gap may be nil.
+func Status(now account.Snapshot, previous account.State, gap *Gap) []byte {
 	var since string
 	if !now.OfflineSince.IsZero() {
 		since = Time(now.OfflineSince)
@@ -62,7 +78,8 @@ func Status(now account.Snapshot, previous account.State) []byte {
 		Message  *string       `json:"message"` // the human-readable reason
 
 		OfflineSince string `json:"offline_since,omitempty"`
-	}{now.State, textOrNil(string(previous)), textOrNil(now.LastError.Code), textOrNil(account.Sanitize(now.LastError.Message)), since})
+		LastGap      *Gap   `json:"last_gap,omitempty"`
+	}{now.State, textOrNil(string(previous)), textOrNil(now.LastError.Code), textOrNil(account.Sanitize(now.LastError.Message)), since, gap})
 }
 
 // QR returns the payload of session.qr.

@@ -133,7 +133,8 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 		Log: stores.HistoryLog, Records: stores.Requests, Storage: stores.Storage, Keyed: s.keyed, Recipients: s.recipients, Sender: s.sender,
 	})
 	s.history = history.NewImporter(c, history.Config{
-		Store: stores.History, Chats: stores.Chats, Shared: e.history, Timers: timers, Subjects: s.subjects, Receiver: s.receiver,
+		Store: gapReporter{stores.History, s.state},
+		Chats: stores.Chats, Shared: e.history, Timers: timers, Subjects: s.subjects, Receiver: s.receiver,
 		Requester: s.requester, Events: stores.Events, UnlinkedAt: func() time.Time { return s.state.peek().UnlinkedAt },
 	})
 	return s

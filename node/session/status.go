@@ -1,6 +1,7 @@
 package session
 
 import (
+	"context"
 	"runtime/pprof"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/node/payload"
+	"session-manager/node/session/internal/history"
 	"session-manager/node/session/internal/lifecycle"
 )
 
@@ -22,6 +24,39 @@ type statusPublisher struct {
 	loaded  bool          // last has been read from the store
 	running bool          // publishStates is running
 	closed  bool          // no more events are published
+
+	gap   *payload.Gap // an incomplete gap that no event has reported yet
+	gapTo time.Time    // identifies the last incomplete gap, which each late chunk ends again
+}
+
+// isDue is like lifecycle.StatusEventDue, but repeats READY to report a gap.
+func (p *statusPublisher) isDue(at time.Time, snapshot account.Snapshot) (due bool, recheck time.Duration) {
+	if p.gap != nil && snapshot.State == account.Ready {
+		return lifecycle.StatusEventDue(at, snapshot, "")
+	}
+	return lifecycle.StatusEventDue(at, snapshot, p.last)
+}
+
+// gapReporter is a history.Store that reports incomplete gaps in session.status events.
+type gapReporter struct {
+	history.Store
+	state *stateTracker
+}
+
+func (r gapReporter) PutGap(ctx context.Context, g account.Gap) error {
+	if err := r.Store.PutGap(ctx, g); err != nil || g.Outcome() != account.GapIncomplete {
+		return err
+	}
+
+	t := r.state
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if !g.To.Equal(t.publisher.gapTo) {
+		t.publisher.gap = payload.NewGap(g)
+		t.publisher.gapTo = g.To
+		t.publishLocked(time.Now(), t.machine.Snapshot())
+	}
+	return nil
 }
 
 // startPublishing records the state in the last session.status event of any owner. Only the first call has an effect
@@ -43,7 +78,7 @@ func (t *stateTracker) publishLocked(at time.Time, snapshot account.Snapshot) {
 		return
 	}
 	snapshot = lifecycle.WithOutage(snapshot, t.publisher.last, t.publisher.outage)
-	if due, delay := lifecycle.StatusEventDue(at, snapshot, t.publisher.last); due || delay > 0 {
+	if due, delay := t.publisher.isDue(at, snapshot); due || delay > 0 {
 		t.publisher.running = true
 		t.publishing.Go(t.publishStates)
 	}
@@ -57,7 +92,7 @@ func (t *stateTracker) publishStates() {
 		t.mu.Lock()
 		at, snapshot, changed, last := time.Now(), t.machine.Snapshot(), t.changed, t.publisher.last
 		snapshot = lifecycle.WithOutage(snapshot, last, t.publisher.outage)
-		due, delay := lifecycle.StatusEventDue(at, snapshot, last)
+		due, delay := t.publisher.isDue(at, snapshot)
 		if t.publisher.closed || t.conn.Context().Err() != nil || !due && delay == 0 {
 			t.publisher.running = false
 			t.mu.Unlock()
@@ -83,16 +118,23 @@ func (t *stateTracker) publishStates() {
 // publishState stores the event for one state, preceded by a session.restriction event if WhatsApp has banned or locked
 // the account. It returns false if the store failed; the store logs the error.
 func (t *stateTracker) publishState(at time.Time, snapshot account.Snapshot, previous account.State) bool {
+	t.mu.Lock()
+	gap := t.publisher.gap
+	t.mu.Unlock()
+
 	if snapshot.State == account.DisconnectedBanned &&
 		t.events.Put(t.conn.Context(), account.EventRestriction, at, t.restriction(snapshot)) != nil {
 		return false
 	}
-	if t.events.Put(t.conn.Context(), account.EventStatus, at, payload.Status(snapshot, previous)) != nil {
+	if t.events.Put(t.conn.Context(), account.EventStatus, at, payload.Status(snapshot, previous, gap)) != nil {
 		return false // the retry repeats the restriction
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.publisher.last = snapshot.State
+	if t.publisher.gap == gap {
+		t.publisher.gap = nil
+	}
 	if snapshot.State == account.Ready && snapshot.OfflineSince.Equal(t.publisher.outage) {
 		t.publisher.outage = time.Time{}
 	}

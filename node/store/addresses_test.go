@@ -18,6 +18,7 @@ var impersonalColumns = map[string]string{
 	"crashes":           "incarnation node cause",
 	"encryption":        "mode master",
 	"fences":            "node incarnation former_node former_incarnation",
+	"former_links":      "link",
 	"gaps":              "device state",
 	"history_imports":   "state",
 	"key_holders":       "node incarnation masters",

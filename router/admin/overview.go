@@ -70,6 +70,7 @@ type attentionBody struct {
 	Restricted *sampleBody[problemBody]        `json:"restricted_accounts"`
 	Offline    *sampleBody[problemBody]        `json:"offline_accounts"`
 	Phones     *sampleBody[problemBody]        `json:"offline_phones"`
+	Gaps       *sampleBody[problemBody]        `json:"incomplete_gaps"`
 	Suspended  *sampleBody[problemBody]        `json:"suspended_accounts"`
 	Outboxes   *sampleBody[problemBody]        `json:"stuck_outboxes"`
 	Webhooks   *sampleBody[failingWebhookBody] `json:"failing_webhooks"`
@@ -214,6 +215,7 @@ func overview(ctx context.Context, req *call.Request, source Overviews) (call.Re
 		Offline: sampleOf(o.Offline, limit, problemOf), Outboxes: sampleOf(o.StuckOutboxes, limit, problemOf),
 		Paused: sampleOf(o.PausedOutboxes, limit, outboxProblemOf), Expiring: sampleOf(o.ExpiringBatches, limit, outboxProblemOf),
 		Failed: sampleOf(o.FailedMessages, limit, failuresOf), Waiting: sampleOf(o.WaitingChats, limit, waitingChatsOf),
+		Gaps: sampleOf(o.IncompleteGaps, limit, problemOf),
 	}}
 	b.Accounts.States = o.States
 	for _, n := range o.States {

@@ -228,24 +228,10 @@ type accountDetailBody struct {
 	Webhooks webhookStatsBody       `json:"webhooks"`
 	Storage  storageBody            `json:"storage"`
 	History  *payload.HistoryImport `json:"history"`
-	LastGap  *gapBody               `json:"last_gap,omitempty"`
+	LastGap  *payload.Gap           `json:"last_gap,omitempty"`
 	Plan     planBody               `json:"plan"`
 
 	RetentionSeconds int64 `json:"retention_seconds"`
-}
-
-type gapBody struct {
-	From     string           `json:"from"`
-	To       string           `json:"to"`
-	State    account.GapState `json:"state"`
-	Messages int              `json:"messages"`
-}
-
-func gapOf(g account.Gap) *gapBody {
-	if g.State == "" {
-		return nil
-	}
-	return &gapBody{rest.Time(g.From), rest.Time(g.To), g.Outcome(), g.Messages}
 }
 
 type pairingBody struct {
@@ -277,7 +263,7 @@ func Detail(a *Account, q account.Queues) call.Response {
 	}
 	return call.JSON(http.StatusOK, accountDetailBody{
 		accountOf(a), p, queueBody{q.Events, q.Sends}, webhookStatsBody{q.DisabledWebhooks, q.DeadLetters}, storageOf(a.Storage),
-		payload.NewHistoryImport(a.History.At(time.Now())), gapOf(a.LastGap), planOf(a.Plan), int64(a.Retention.Seconds()),
+		payload.NewHistoryImport(a.History.At(time.Now())), payload.NewGap(a.LastGap), planOf(a.Plan), int64(a.Retention.Seconds()),
 	})
 }
 

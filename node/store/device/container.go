@@ -118,12 +118,19 @@ func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error
 			return err
 		}
 
-		if err := c.history.beginGap(ctx); err != nil {
+		gap, err := c.history.nextGap(ctx, *device.ID)
+		if err != nil {
 			return err
 		}
 		if err := FinishLink(ctx, c.guard.DB, c.guard.Hold.Cliente(), *device.ID); err != nil {
 			return err
 		}
+		if gap.State != "" {
+			if err := c.history.PutGap(ctx, gap); err != nil {
+				return err
+			}
+		}
+
 		questions, err = c.parts.Questions.Read(ctx) // a missed message may answer one
 		return err
 	})

@@ -31,6 +31,21 @@ func (p *Problems) StuckOutboxes(ctx context.Context, among []ownership.Cliente,
 	return all, p.db.WrapError(err)
 }
 
+// IncompleteGaps returns the accounts whose last gap is incomplete and recent enough for another link to recover it, the oldest first.
+func (p *Problems) IncompleteGaps(ctx context.Context, among []ownership.Cliente) ([]account.Problem, error) {
+	filter, args := database.AmongAccounts(among, database.Micros(time.Now().Add(-account.MaxMissedAge)))
+	rows, err := p.db.Query(ctx, `SELECT cliente, (SELECT label FROM settings s WHERE s.cliente = g.cliente), linked_at FROM gaps g
+		WHERE state = 'incomplete' AND messages_since > 0 AND linked_at > $1
+		AND device = (SELECT last_device FROM clientes c WHERE c.cliente = g.cliente) AND `+filter+` ORDER BY linked_at`, args...)
+	all, err := dbutil.ConvertRowFn[account.Problem](func(row dbutil.Scannable) (found account.Problem, err error) {
+		var linked int64
+		err = row.Scan(&found.Cliente, &found.Label, &linked)
+		found.Since = database.FromMicros(linked)
+		return found, err
+	}).NewRowIter(rows, err).AsList()
+	return all, p.db.WrapError(err)
+}
+
 // ChatLimits returns until when WhatsApp lets accounts start no new chats. It leaves out the accounts without such a limit.
 func (p *Problems) ChatLimits(ctx context.Context, among []ownership.Cliente) (map[ownership.Cliente]time.Time, error) {
 	filter, args := database.AmongAccounts(among, database.Micros(time.Now()))

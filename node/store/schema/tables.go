@@ -95,6 +95,8 @@ var Tables = []Table{
 		Number: DeletedAtEveryLink, Content: None},
 	{Name: "history_imports", Key: "cliente", Account: "cliente", Bounded: true, Person: None, Number: DeletedAtEveryLink, Content: None},
 	{Name: "gaps", Key: "cliente", Account: "cliente", Bounded: true, Person: None, Number: DeletedWithNumber, Content: None},
+	{Name: "former_links", Key: "cliente, number_hash", Account: "cliente", Bounded: true, ErasedBy: cascade,
+		Person: None, Number: Fate{Kept: "a gap resumes when its number returns"}, Content: None, Plain: []string{"number_hash", "device_hash"}},
 	{Name: "bot_pauses", Key: "cliente, chat", Account: "cliente",
 		Person: inChat, Number: DeletedWithNumber, Content: None,
 		Expiry: Expiry{Column: "ends_at", Age: account.BotPauseRetention, Where: "needs_person_since = 0", Job: "needs_person"}},

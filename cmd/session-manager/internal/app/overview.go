@@ -95,6 +95,11 @@ func (a *app) computeOverview(ctx context.Context, among []ownership.Cliente) (o
 		return nil, err
 	}
 	o.WaitingChats.Add(waiting...)
+	gaps, err := a.store.Problems.IncompleteGaps(ctx, among)
+	if err != nil {
+		return nil, err
+	}
+	o.IncompleteGaps.Add(gaps...)
 
 	offline := make(map[int64]bool)
 	err = a.accounts().each(ctx, among, func(info *api.Account) {

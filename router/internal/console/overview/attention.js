@@ -98,6 +98,9 @@ function groupsOf(a, cluster) {
     {icon: "phone", tone: "warn", action: t("View account"),
       ...ofAccounts(a.offline_phones ?? {total: 0, items: []}, "connection", account =>
         [t("The phone of {account} seems to be offline", {account}), t("Open WhatsApp on it. After 14 days, the account is unlinked.")])},
+    {icon: "unlink", tone: "warn", action: t("View account"),
+      ...ofAccounts(a.incomplete_gaps ?? {total: 0, items: []}, "connection", account =>
+        [t("{account} may have missed messages", {account}), t("Check the phone, or log out and link it again.")])},
     {icon: "pause", tone: "warn", action: t("View plan"),
       ...ofAccounts(a.suspended_accounts ?? {total: 0, items: []}, "plan", account =>
         [t("{account} is suspended", {account}), t("It receives messages, but sends none.")])},

@@ -14,6 +14,7 @@ export default {
   "All is well": "Todo está en orden",
   "Chats of {account} that need a person: {n}": "Chats de {account} que necesitan a una persona: {n}",
   "Check the cluster's status": "Revisa el estado del clúster",
+  "Check the phone, or log out and link it again.": "Revisa el teléfono, o cierra la sesión y vuelve a vincularlo.",
   "Expired events: {n}": "Eventos vencidos: {n}",
   "Failed events: {n}": "Eventos fallidos: {n}",
   "Failed messages of {account} in the last 24 hours: {n}": "Mensajes fallidos de {account} en las últimas 24 horas: {n}",
@@ -70,6 +71,7 @@ export default {
   "{account} is suspended": "{account} está suspendida",
   "It receives messages, but sends none.": "Recibe mensajes, pero no envía ninguno.",
   "View plan": "Ver plan",
+  "{account} may have missed messages": "Puede que a {account} le falten mensajes",
   "{account} was unlinked": "Se desvinculó {account}",
   "{n} more like this": "{n} más de este tipo",
 };
