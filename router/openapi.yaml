@@ -7643,7 +7643,7 @@ components:
           type: integer
           description: >-
             The number of incoming messages since the account last read, wrote or reacted in the chat, up to 2,000. With the
-            `mark_read` setting, only missed calls count. Messages with the origin `outbox` or `automatic` don't reset it.
+            `mark_read` setting, only missed calls count. Messages with `auto_reply` or the origin `outbox` or `automatic` don't reset it.
           minimum: 0
     ChatSettings:
       type: object
@@ -7853,6 +7853,7 @@ components:
         full_history: {type: boolean, description: "`true` if imported at linking, with `history` at `full` or after events expired."}
         missed: {type: boolean, description: "`true` if it was written while the account was unlinked, and recovered from the phone."}
         history_ack: {type: integer, description: "The `ack` of the account's message when it was imported, if it had been delivered."}
+        auto_reply: {type: boolean, description: "`true` if its timing suggests the phone's greeting or away message, not a person."}
         broadcast: {type: boolean, description: "`true` if the phone sent it to a broadcast list. Each recipient's copy has the same `id`."}
         source:
           $ref: "#/components/schemas/MessageSource"
@@ -12032,6 +12033,7 @@ components:
         full_history: {type: boolean, description: "`true` if imported at linking, with `history` at `full` or after events expired."}
         missed: {type: boolean, description: "`true` if it was written while the account was unlinked, and recovered from the phone."}
         history_ack: {type: integer, description: "The `ack` of the account's message when it was imported, if it had been delivered."}
+        auto_reply: {type: boolean, description: "`true` if its timing suggests the phone's greeting or away message, not a person."}
         broadcast: {type: boolean, description: "`true` if the phone sent it to a broadcast list. Each recipient's copy has the same `id`."}
         source:
           $ref: "#/components/schemas/MessageSource"

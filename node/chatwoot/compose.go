@@ -36,7 +36,7 @@ func (c client) compose(ctx context.Context, e *account.Event, m *payload.Messag
 
 	switch e.Name {
 	case account.EventMessage, account.EventSent:
-		err = c.describeMessage(ctx, m, d)
+		err = c.describeMessage(ctx, e, m, d)
 	case account.EventUndecryptable:
 		d.content = "[A message can't be read here. If it doesn't follow in a moment, open it on the phone.]"
 	case account.EventCallEnded:
@@ -66,21 +66,26 @@ func (c client) compose(ctx context.Context, e *account.Event, m *payload.Messag
 }
 
 // describeMessage completes the draft of an incoming or outgoing message.
-func (c client) describeMessage(ctx context.Context, m *payload.Message, d *draft) error {
+func (c client) describeMessage(ctx context.Context, e *account.Event, m *payload.Message, d *draft) error {
 	switch {
 	case !m.FromMe:
-	case m.Origin == account.OriginPerson, m.Source == payload.SourcePhone && !m.Broadcast:
+	case m.IsByPerson():
 		d.kind = answer
 	default:
 		d.kind = automatic
-		d.mayOpen = !m.Origin.IsUnattended() && !m.Broadcast
+		d.mayOpen = !m.IsUnattended()
+	}
+
+	delay, err := c.describeDelay(ctx, e, m)
+	if err != nil {
+		return err
 	}
 
 	display := payload.Display{Message: *m, OmitFile: true, OmitQuote: true}
-	err := c.Accounts.CompleteDisplays(ctx, c.cliente(), &display)
+	err = c.Accounts.CompleteDisplays(ctx, c.cliente(), &display)
 	d.whatsAppID = m.ID
 	d.quote = toMarkdown(display.Quote())
-	d.content = toMarkdown(display.Text())
+	d.content = joinLines(delay, toMarkdown(display.Text()))
 	return err
 }
 

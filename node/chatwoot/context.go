@@ -96,8 +96,7 @@ func transcript(messages []earlierMessage) string {
 		if len(text) < len(m.DisplayText) {
 			text += "…"
 		}
-		at, _ := time.Parse(time.RFC3339, m.At) // formatted by package payload
-		paragraph := fmt.Sprintf("**%s**, %s:\n%s", authorOf(&m.Message), at.Format("2 Jan 2006 15:04 MST"), toMarkdown(text))
+		paragraph := fmt.Sprintf("**%s**, %s:\n%s", authorOf(&m.Message), timeOf(&m.Message), toMarkdown(text))
 
 		if size += len(escape(strings.ReplaceAll(paragraph, "`", " "))); size > maxNote { // without code, escaping adds the most
 			break
@@ -107,4 +106,39 @@ func transcript(messages []earlierMessage) string {
 
 	slices.Reverse(paragraphs)
 	return "Earlier in this chat:\n\n" + strings.Join(paragraphs, "\n\n")
+}
+
+// describeDelay returns a line with the time of a missed message if Chatwoot already shows a newer one, and otherwise "". Chatwoot dates
+// and sorts messages by their arrival.
+func (c client) describeDelay(ctx context.Context, e *account.Event, m *payload.Message) (string, error) {
+	if !m.Missed {
+		return "", nil
+	}
+	list, err := c.Accounts.MessagesBefore(ctx, c.cliente(), m.Addresses(), e, withheldDepth)
+	if err != nil {
+		return "", err
+	}
+
+	for _, text := range list {
+		var other payload.Message
+		if err := json.Unmarshal(text, &other); err != nil {
+			return "", err
+		}
+		if other.At <= m.At { // the format sorts by time
+			continue
+		}
+
+		switch posted, err := c.findOriginal(ctx, m, other.ID); {
+		case err != nil:
+			return "", err
+		case posted.ID != 0:
+			return "[Arrived late, written " + timeOf(m) + "]", nil
+		}
+	}
+	return "", nil
+}
+
+func timeOf(m *payload.Message) string {
+	at, _ := time.Parse(time.RFC3339, m.At) // formatted by package payload
+	return at.Format("2 Jan 2006 15:04 MST")
 }

@@ -59,6 +59,14 @@ const (
 	SourcePhone = "phone" // the account's phone, or another linked device
 )
 
+// IsByPerson reports whether a person has written the account's message for its chat, on the phone or through the API.
+func (m *Message) IsByPerson() bool {
+	return m.Origin == account.OriginPerson || m.Source == SourcePhone && !m.IsUnattended()
+}
+
+// IsUnattended reports whether the account's message was sent regardless of what the recipient has written, so that it answers nothing.
+func (m *Message) IsUnattended() bool { return m.AutoReply || m.Broadcast || m.Origin.IsUnattended() }
+
 // NewMessage fills in the fields that all message events share.
 func NewMessage(info *types.MessageInfo, people People, offline bool) Message {
 	m := Message{

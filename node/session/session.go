@@ -275,11 +275,18 @@ func (s *Session) Paired() bool {
 // maxCatchUp is how long Online waits for the messages that were written while the account was offline.
 const maxCatchUp = 2 * time.Minute
 
+// IsCatchingUp reports whether WhatsApp is still delivering what it queued while the account was offline, for up to maxCatchUp once the
+// session is READY.
+func (s *Session) IsCatchingUp() bool {
+	current := s.conn.Current()
+	return s.conn.CatchingUp.Load() && (current.State != account.Ready || time.Since(current.ConnectedAt) < maxCatchUp)
+}
+
 // Online reports whether the outbox may send, and if so returns the account's number, such as "+549…". The session must be READY and
 // have received the messages that it missed, because one of them may be an opt-out. Online doesn't mark the state as seen by a caller.
 func (s *Session) Online() (phone string, ok bool) {
 	current := s.conn.Current()
-	if current.State != account.Ready || current.Stopping != nil || s.conn.CatchingUp.Load() && time.Since(current.ConnectedAt) < maxCatchUp {
+	if current.State != account.Ready || current.Stopping != nil || s.IsCatchingUp() {
 		return "", false
 	}
 	if s.history.DelaysOutbox() {

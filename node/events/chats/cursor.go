@@ -22,6 +22,9 @@ var (
 	oldCursorFormat = regexp.MustCompile(`^[0-9A-Za-z_-]+$`)
 )
 
+// afterAll is a place that is newer than all messages.
+var afterAll = account.Place{Position: math.MaxInt64, Sequence: math.MaxInt64}
+
 // FormatCursor returns the cursor of the page that follows the item at last.
 func FormatCursor(last account.Place) string {
 	return strconv.FormatInt(last.Position, 10) + "." + strconv.FormatInt(last.Sequence, 10)
@@ -30,7 +33,7 @@ func FormatCursor(last account.Place) string {
 // ParseCursor is the inverse of FormatCursor. For "" it returns a place that is newer than all messages. Its errors wrap ErrCursor.
 func ParseCursor(text string) (account.Place, error) {
 	if text == "" {
-		return account.Place{Position: math.MaxInt64, Sequence: math.MaxInt64}, nil
+		return afterAll, nil
 	}
 	if parts := cursorFormat.FindStringSubmatch(text); parts != nil {
 		// A number that is out of range becomes the nearest one in range, which selects the same items.

@@ -92,6 +92,10 @@ func (l *logLane) handle(w *worker, e *account.Event, rest batch) bool {
 		return false
 	}
 	l.oldest = later(e.StoredAt, h.CreatedAt)
+	if l.queue.awaitsBacklog(h, e) {
+		l.retryIn(storeRetry)
+		return false
+	}
 
 	skip, s, err := inspect(w, h, e)
 	deliveries := l.queue.deliveryLane(h.ID)
@@ -130,10 +134,11 @@ func inspect(w *worker, h *hook, e *account.Event) (skip bool, s *subject, err e
 		}
 	})
 
-	if !skip && !h.collects(e) { // a burst is checked when it leaves
-		skip, err = w.isBotPaused(h, e)
+	if skip || !h.UnlessBotPaused || h.collects(e) { // a burst is checked when it leaves
+		return skip, s, nil
 	}
-	return skip, s, err
+	left, err := w.leftToBot(h, *e)
+	return len(left) == 0, s, err
 }
 
 // handOver passes the next event to the deliveryLane without a call. If there is no room, the event waits in the log.

@@ -7,6 +7,8 @@ type Producer interface {
 	// SetSubscriptions is called with a function that reports whether one of the account's webhooks subscribes to an event. It must not
 	// block, keep the function or call the Dispatcher.
 	SetSubscriptions(subscribes func(event string) bool)
+	// IsCatchingUp reports whether WhatsApp is still delivering what it queued while the account was offline. It must not block.
+	IsCatchingUp() bool
 }
 
 // Inform makes the queue tell p about the account's subscriptions, now and whenever its webhooks change. Paused webhooks count, because

@@ -15,6 +15,8 @@ func (p *labelProducer) SetSubscriptions(subscribes func(event string) bool) {
 	p.wanted.Store(subscribes(account.EventLabelUpdate))
 }
 
+func (*labelProducer) IsCatchingUp() bool { return false }
+
 func TestProducerLearnsWhichEventsWebhooksName(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})

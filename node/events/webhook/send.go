@@ -80,16 +80,15 @@ func (l *deliveryLane) putBack(d *delivery) {
 // send makes one call for a delivery that was taken, unless it needs none. It reports whether the worker may continue without a pause.
 func (l *deliveryLane) send(w *worker, h *hook, d *delivery) bool {
 	events, err := l.readEvents(w, d.Events)
-	isBotPaused := false
-	if err == nil && len(events) > 0 {
-		isBotPaused, err = w.isBotPaused(h, &events[0])
+	if err == nil {
+		events, err = w.leftToBot(h, events...)
 	}
 
 	switch {
 	case err != nil:
 		l.postpone(d)
 		return false
-	case len(events) == 0, isBotPaused: // missing events were erased, or have been counted as expired
+	case len(events) == 0: // they are left to a person, were erased, or have been counted as expired
 		l.complete(d)
 		return true
 	case d.Attempts >= l.policy(h).maxAttempts: // the limit was lowered

@@ -79,4 +79,6 @@ type BotPauses interface {
 type Messages interface {
 	// DisplayTexts returns the display_text of each message event.
 	DisplayTexts(ctx context.Context, c ownership.Cliente, events []account.Event) ([]string, error)
+	// Unanswered returns those of a chat's incoming events after which no person has written in it for the account.
+	Unanswered(ctx context.Context, c ownership.Cliente, chat address.Chat, events []account.Event) ([]account.Event, error)
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/address"
 	"session-manager/node/lib/fair"
 )
 
@@ -90,24 +89,4 @@ func (w *worker) readFailed(err error) {
 func (w *worker) report(level slog.Level, message string, err error, attrs ...any) {
 	attrs = append([]any{"webhook", w.lane.webhook, "cliente", w.lane.queue.hold.Cliente()}, attrs...)
 	w.unlocked(func() { w.throttle.Log(w.log, level, message, err, attrs...) })
-}
-
-// isBotPaused reports whether the webhook skips an incoming event because the bot is now paused in its chat. hook.wants covers the
-// events that arrived during a pause, but a person may also have taken over while the event waited.
-func (w *worker) isBotPaused(h *hook, e *account.Event) (paused bool, err error) {
-	if !h.UnlessBotPaused {
-		return false, nil
-	}
-	var s subject
-	w.unlocked(func() { s = subjectOf(e) })
-	if s.FromMe == nil || *s.FromMe {
-		return false, nil
-	}
-
-	err = w.callStore(func() error {
-		ends, err := w.botPauses.PauseEnds(w.ctx, w.lane.queue.hold.Cliente(), []address.Chat{s.addresses()})
-		paused = err == nil && ends[0].After(time.Now())
-		return err
-	})
-	return paused, err
 }

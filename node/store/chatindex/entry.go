@@ -63,7 +63,7 @@ func EntryOf(event string, payload []byte) *Entry {
 		}
 	}
 
-	isAnswer := (kind == Outgoing || p.FromMe) && !p.Broadcast && !p.Origin.IsUnattended()
+	isAnswer := (kind == Outgoing || p.FromMe) && !p.IsUnattended()
 	return &Entry{
 		Chat: database.SafeKey(p.Addresses().IndexKey()), MessageID: database.SafeKey(p.ID), Kind: kind, Imported: p.History,
 		Seen: isAnswer || p.History && kind == Incoming,

@@ -5,7 +5,6 @@ import os
 import re
 import time
 from concurrent.futures import ThreadPoolExecutor, wait
-from datetime import datetime
 from functools import lru_cache
 from http.client import HTTPException
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -74,7 +73,7 @@ def answer_change(event: Object) -> None:
         return
 
     later = latest[: latest.index(target)][::-1]
-    replies = [m for m in later if m["from_me"] and m.get("origin") not in ("outbox", "automatic")]
+    replies = [m for m in later if m["from_me"] and not m.get("auto_reply") and m.get("origin") not in ("outbox", "automatic")]
     if any(is_reaction or m["timestamp"] >= change["timestamp"] for m in replies):
         return
 
@@ -83,7 +82,13 @@ def answer_change(event: Object) -> None:
 
 
 def latest_messages(account: str, chat: str) -> list[Object]:
-    return list(whatsapp(account, f"GET /chats/{chat}/messages?limit=20")["messages"])
+    """Return the messages that arrived last, in reverse order. One that was recovered after a newer one says so."""
+    latest = list(whatsapp(account, f"GET /chats/{chat}/messages?limit=20")["messages"])
+    for i, m in enumerate(latest):
+        newer = sum(other["timestamp"] > m["timestamp"] for other in latest[i:])
+        if newer and m.get("missed") and not m["from_me"]:
+            m["display_text"] = f"[Arrived late, written {m['timestamp']}, before {newer} of the messages above]\n{m['display_text']}"
+    return latest
 
 
 def read_chat(account: str, burst: Object) -> list[Object]:
@@ -121,10 +126,17 @@ def customers_words(burst: Object, messages: list[Object]) -> list[str]:
     return [m["display_text"] for m in addressed(burst, messages) if not m["from_me"]]
 
 
+@lru_cache(maxsize=1000)
+def first_attempt(event_id: str) -> float:
+    """Return when the model was first asked about an event, which may be long after the customer wrote."""
+    return time.monotonic()
+
+
 def compose(account: str, event: Object, messages: list[Object]) -> str:
-    """Ask the model. Show "typing…" only if it is at work on a fresh message, and not at each retry in an outage."""
+    """Ask the model. Show "typing…" only if it is at work on a new burst, and not at each retry in an outage."""
     burst = event["payload"]
-    age = time.time() - datetime.fromisoformat(event["timestamp"]).timestamp()
+    started = first_attempt(event["id"])
+    age = time.monotonic() - started
     with ThreadPoolExecutor() as pool:
         work = pool.submit(complete, account, messages)
         if age < 10 and not wait([work], timeout=1).done:

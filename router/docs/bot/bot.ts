@@ -21,10 +21,12 @@ type Message = {
   revoked?: object | null
   view_once?: boolean
   history?: boolean
+  missed?: boolean
+  auto_reply?: boolean
   bot_paused_until?: string
 }
 type Burst = { chat: string; is_group: boolean; messages: Message[] }
-type Envelope<Name, Payload> = { id: string; event: Name; timestamp: string; cliente_id: number; payload: Payload }
+type Envelope<Name, Payload> = { id: string; event: Name; cliente_id: number; payload: Payload }
 type BurstEvent = Envelope<'message.burst', Burst>
 type ChangeEvent = Envelope<'message.edited' | 'message.reaction', Message & { refers_to?: { id: string } }>
 type PersonEvent = Envelope<'chat.needs_person', { chat: string; reason: string }>
@@ -49,7 +51,7 @@ class NoReplyNeeded extends Error {}
 /** A service is down, so the burst has to wait. */
 class Unavailable extends Error {}
 
-async function answer({ id, timestamp, cliente_id: account, payload: burst }: BurstEvent): Promise<void> {
+async function answer({ id, cliente_id: account, payload: burst }: BurstEvent): Promise<void> {
   await show(account, burst, 'paused') // This shows nothing, but fails if the bot may not reply.
 
   // The customer may write, edit or delete while the model is writing.
@@ -58,7 +60,7 @@ async function answer({ id, timestamp, cliente_id: account, payload: burst }: Bu
   let text: string
   do {
     seen = messages
-    text = (await compose(account, burst, timestamp, seen)) || handover
+    text = (await compose(account, burst, id, seen)) || handover
     messages = await readChat(account, burst)
   } while (customersWords(burst, messages) !== customersWords(burst, seen))
 
@@ -84,15 +86,21 @@ async function answerChange(event: ChangeEvent): Promise<void> {
   if (change.from_me || !target || target.from_me !== isReaction) return
 
   const later = until(latest, m => m === target).reverse()
-  const replies = later.filter(m => m.from_me && m.origin !== 'outbox' && m.origin !== 'automatic')
+  const replies = later.filter(m => m.from_me && !m.auto_reply && m.origin !== 'outbox' && m.origin !== 'automatic')
   if (replies.some(m => isReaction || m.timestamp >= change.timestamp)) return
 
   const between = later.filter(m => m.from === change.from && m.timestamp < change.timestamp)
   await answer({ ...event, event: 'message.burst', payload: { ...change, messages: [target, ...between] } })
 }
 
+/** Returns the messages that arrived last, in reverse order. One that was recovered after a newer one says so. */
 async function latestMessages(account: number, chat: string): Promise<Message[]> {
-  return (await whatsapp(account, `GET /chats/${chat}/messages?limit=20`)).messages as Message[]
+  const latest = (await whatsapp(account, `GET /chats/${chat}/messages?limit=20`)).messages as Message[]
+  return latest.map((m, i) => {
+    const newer = latest.slice(i).filter(other => other.timestamp > m.timestamp).length
+    if (!newer || !m.missed || m.from_me) return m
+    return { ...m, display_text: `[Arrived late, written ${m.timestamp}, before ${newer} of the messages above]\n${m.display_text}` }
+  })
 }
 
 /** Returns the chat as it is now, ending with the burst's messages. */
@@ -132,9 +140,16 @@ function until(messages: Message[], isEnd: (m: Message) => boolean): Message[] {
   return end < 0 ? messages : messages.slice(0, end)
 }
 
-/** Asks the model. Shows "typing…" only if it is at work on a fresh message, and not at each retry in an outage. */
-async function compose(account: number, burst: Burst, timestamp: string, messages: Message[]): Promise<string> {
-  const age = Date.now() - Date.parse(timestamp)
+/** Holds when the model was first asked about each recent event, which may be long after the customer wrote. */
+const firstAttempts = new Map<string, number>()
+
+/** Asks the model. Shows "typing…" only if it is at work on a new burst, and not at each retry in an outage. */
+async function compose(account: number, burst: Burst, eventId: string, messages: Message[]): Promise<string> {
+  const started = firstAttempts.get(eventId) ?? Date.now()
+  firstAttempts.set(eventId, started)
+  if (firstAttempts.size > 1000) firstAttempts.delete([...firstAttempts.keys()][0])
+
+  const age = Date.now() - started
   const work = complete(account, messages).catch(error => {
     if (error instanceof Unavailable && age < patience * 1000) throw error
     console.error('The model has failed:', error)

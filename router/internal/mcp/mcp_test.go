@@ -48,6 +48,7 @@ func TestMessagesAreShownAsOnAPhone(t *testing.T) {
 		{`"type":"text","text":"a<b","phone":"1","name":"Ana","reply_to":{"id":"B","text":"old"}`,
 			`"from":"1","name":"Ana",TIME,"text":"a<b","reply_to":"B"`},
 		{`"type":"text","phone":"1","text":"a","display_text":"a"`, `"from":"1",TIME,"text":"a"`},
+		{`"type":"text","from_me":true,"auto_reply":true`, `"from":"me",TIME,"auto_reply":true`},
 		{`"type":"text","phone":"1","text":"a","display_text":"[Reply to: b]\na"`,
 			`"from":"1",TIME,"text":"a","display_text":"[Reply to: b]\na"`},
 		{`"type":"poll","phone":"1","poll_votes":[{"options":["a"]},{"options":["a","b"]}]`,

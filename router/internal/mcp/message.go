@@ -29,6 +29,7 @@ type storedMessage struct {
 	DisappearsAt                     string `json:"disappears_at"`
 	FromMe                           bool   `json:"from_me"`
 	IsGroup                          bool   `json:"is_group"`
+	AutoReply                        bool   `json:"auto_reply"`
 	Forwarded, History               bool
 	Timestamp                        time.Time
 	ReplyTo                          struct{ ID string } `json:"reply_to"`
@@ -88,6 +89,7 @@ type message struct {
 	Edited    bool            `json:"edited,omitempty"`
 	Deleted   bool            `json:"deleted,omitempty"`
 	Forwarded bool            `json:"forwarded,omitempty"`
+	AutoReply bool            `json:"auto_reply,omitempty"`
 	ReplyTo   string          `json:"reply_to,omitempty"` // an ID
 	File      *fileInfo       `json:"file,omitempty"`
 	Details   json.RawMessage `json:"details,omitempty"`
@@ -103,7 +105,7 @@ var statusOfAck = map[string]string{"ERROR": "failed", "SERVER": "sent", "DEVICE
 
 // view returns the message without its chat, and with at most limit characters each of text and details.
 func (m *storedMessage) view(limit int) message {
-	v := message{ID: m.ID, From: "me", Time: m.Timestamp.UTC().Format(time.RFC3339)}
+	v := message{ID: m.ID, From: "me", AutoReply: m.AutoReply, Time: m.Timestamp.UTC().Format(time.RFC3339)}
 	if !m.FromMe {
 		v.From, v.Name = cmp.Or(m.Phone, m.LID, m.From), shorten(m.Name, maxName)
 	}

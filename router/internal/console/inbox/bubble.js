@@ -69,7 +69,7 @@ export function Bubble(props) {
         </p>
         <${Content} ...${props} message=${withCurrentCards(m)} />
         <p class="inbox-meta">
-          ${m.origin && html`<span class="inbox-origin">${origins[m.origin] ?? m.origin} ·</span>`}
+          ${m.origin && html`<span class="inbox-origin">${m.auto_reply ? t("Automatic reply") : origins[m.origin] ?? m.origin} ·</span>`}
           ${m.sent_by && html`<span class="inbox-key truncate" title=${m.sent_by}>${m.sent_by}</span> ·`}
           ${m.edited && !m.revoked && html`<span title=${formatExact(m.edited.timestamp)}>${t("Edited")}</span>`}
           ${m.disappears_at && !m.revoked && html`<span title=${formatExact(m.disappears_at)}>${t("Disappearing")}</span>`}

@@ -12,6 +12,7 @@ export default {
   "As a document": "Como documento",
   "Attach a file": "Adjuntar un archivo",
   "Audio": "Audio",
+  "Automatic reply": "Respuesta automática",
   "Automatic|origin": "Automático",
   "Back to the chats": "Volver a los chats",
   "Bot paused": "Bot en pausa",
