@@ -52,6 +52,35 @@ func TestMissedChoiceOptsOut(t *testing.T) {
 	}
 }
 
+func TestMissedChoiceBesideDeletedMessages(t *testing.T) {
+	t.Parallel()
+	f := joinShared(t, cluster.Postgres, 1).withOutbox().withGaps()
+	ben := f.addPhone("Ben")
+	eva := f.addPhone("Eva")
+	menu := f.askToConfirm(f.ana)
+	f.askToConfirm(ben)
+	f.askToConfirm(eva)
+	f.unlink()
+	at := time.Now().Add(time.Minute)
+	deleted := func(id string, fromMe bool) *waHistorySync.HistorySyncMsg {
+		m := gapText("", fromMe, at)
+		m.Message.Key.ID = &id
+		m.Message.Message = nil
+		m.Message.MessageStubType = waWeb.WebMessageInfo_REVOKE.Enum()
+		return m
+	}
+
+	f.link(f.own)
+	f.shareChunk(1, importedChats{
+		f.ana: {gapText("3", false, at), deleted(menu, true)},
+		ben:   {gapText("3", false, at), deleted("HOWMANY", true)},
+		eva:   {gapText("3", false, at), gapText("Welcome!", true, at), deleted("HELLO", false)},
+	})
+	f.shareLastChunk()
+	f.waitGap("recovered", 4)
+	f.wantOptOuts(f.ana, eva)
+}
+
 func TestMissedChoiceAnswersTheMenuOfItsTime(t *testing.T) {
 	t.Parallel()
 	f := joinShared(t, cluster.Postgres, 1).withOutbox().withGaps()

@@ -25,12 +25,8 @@ func (rc *Receiver) matchChoice(ctx context.Context, a *arrival) bool {
 	p := &a.payload
 	switch event := a.event; {
 	case event == account.EventSent && !p.AutoReply:
-		chat := p.Addresses()
-		current := rc.store.Question(chat...)
-		if current.MessageID == "" || a.info.Timestamp.Before(current.AskedAt.Truncate(time.Second)) {
-			return true
-		}
-		return rc.conn.Persist(func() error { return rc.store.EndQuestion(ctx, chat...) })
+		err := rc.endQuestion(ctx, p.Addresses(), a.info.Timestamp)
+		return err == nil || rc.conn.Persist(func() error { return err })
 	case event == account.EventMessage && p.Choice != nil && account.IsMarked(p.Choice.MessageID):
 		return rc.conn.Persist(func() error { return rc.matchTap(ctx, p) })
 	case event != account.EventMessage, p.Type != "text", p.Text == nil, utf8.RuneCountInString(*p.Text) > maxAnswer:
@@ -53,6 +49,14 @@ func (rc *Receiver) matchChoice(ctx context.Context, a *arrival) bool {
 		}
 		return rc.setChoice(ctx, p, q.choose(*p.Text))
 	})
+}
+
+// endQuestion closes a chat's question, unless it was asked after a time. WhatsApp's times are whole seconds.
+func (rc *Receiver) endQuestion(ctx context.Context, chat []string, at time.Time) error {
+	if current := rc.store.Question(chat...); current.MessageID == "" || at.Before(current.AskedAt.Truncate(time.Second)) {
+		return nil
+	}
+	return rc.store.EndQuestion(ctx, chat...)
 }
 
 // openQuestion returns the ID of the question that was open when a message was written, or "".

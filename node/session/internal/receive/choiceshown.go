@@ -27,8 +27,17 @@ func (rc *Receiver) setChoice(ctx context.Context, p *payload.Message, choice *a
 	}
 	menu := message.Parse(events[0])
 	state, err := rc.readState(ctx, menu, p)
-	if err != nil || menu.Choices == nil || menu.IsRejected() || state.IsDeleted() || state.UnreadableEdit {
+	if err != nil || menu.Choices == nil || menu.IsRejected() || state.UnreadableEdit {
 		return err
+	}
+
+	// A change from a gap has no time. An answer suggests that the menu wasn't deleted yet, and an opt-out counts in case of doubt.
+	mayBeLater := func(change *message.Stored) bool { return change != nil && change.Missed && p.Missed }
+	if state.IsDeleted() && !mayBeLater(state.Deletions[0]) {
+		return nil
+	}
+	if mayBeLater(state.Edit) && rc.conn.Settings().Rules.OptOutKeywords.Match(choice.Title) {
+		state.Content = menu.Content
 	}
 
 	number := menu.Choices.Number(slices.Index(menu.Choices.Options, choice.Option))

@@ -112,17 +112,11 @@ func (im *Import) Flush(ctx context.Context) error {
 // hasOtherIdentity reports whether a message is stored in a form that the store wouldn't recognize as a duplicate: as sent through the API,
 // or as the notice of a view-once message.
 func (rc *Receiver) hasOtherIdentity(ctx context.Context, people payload.People, info *types.MessageInfo) (bool, error) {
-	if isSent, err := rc.isSentThroughAPI(ctx, info); err != nil || isSent {
-		return isSent, err
+	if info.IsFromMe {
+		if sent, err := rc.store.EventsWithID(ctx, info.ID); err != nil || len(sent) > 0 {
+			return err == nil, err
+		}
 	}
 	placeholder, ok, err := rc.store.Placeholder(ctx, info.ID, addr.OfChat(people, info.Sender, types.EmptyJID)...)
 	return ok && placeholder.Name != account.EventUndecryptable, err
-}
-
-func (rc *Receiver) isSentThroughAPI(ctx context.Context, info *types.MessageInfo) (bool, error) {
-	if !info.IsFromMe {
-		return false, nil
-	}
-	sent, err := rc.store.EventsWithID(ctx, info.ID)
-	return len(sent) > 0, err
 }

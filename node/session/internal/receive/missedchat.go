@@ -90,7 +90,7 @@ func (ms *Missed) mergeLines(ctx context.Context, chat address.Chat, held []held
 	addMessage := func(m *events.Message) {
 		p := payload.NewMessage(&m.Info, payload.People{}, true)
 		p.Broadcast = p.Broadcast || m.SourceWebMsg.GetBroadcast()
-		if event := p.Describe(m.Message, nil); event == account.EventMessage || event == account.EventSent {
+		if event := p.Describe(m.Message, nil); event == account.EventMessage || event == account.EventSent || isDeleted(m) {
 			add(rc.newLine(m.Info.Timestamp, &p))
 		}
 	}
@@ -102,10 +102,13 @@ func (ms *Missed) mergeLines(ctx context.Context, chat address.Chat, held []held
 		}
 	}
 	for _, m := range held {
-		if isSent, err := rc.isSentThroughAPI(ctx, m.Info); err != nil {
+		m := m.Unpack()
+		known, err := ms.findStored(ctx, m)
+		if err != nil {
 			return nil, err
-		} else if !isSent && !m.Info.Timestamp.Before(ms.gap.OptOutsSince) {
-			addMessage(m.Unpack())
+		}
+		if !m.Info.Timestamp.Before(ms.gap.OptOutsSince) && (known == nil || known.Missed && !isDeleted(m)) {
+			addMessage(m)
 		}
 	}
 	for _, l := range stored {
@@ -130,13 +133,17 @@ func (c *missedChat) store(ctx context.Context, m *events.Message) error {
 	isRecovered := c.gap.Recovers(info.Timestamp)
 	stored, err := c.findStored(ctx, m)
 	switch {
-	case err != nil, stored == nil && m.Message == nil, stored != nil && !stored.IsMessage():
+	case err != nil, stored != nil && !stored.IsMessage():
 		return err
 	case stored != nil:
 		if isRecovered && stored.Missed && c.gap.State == account.GapRecovering { // an attempt was interrupted
 			c.recovered++
 		}
 		return c.storeChange(ctx, m, stored)
+	case isDeleted(m) && info.IsFromMe: // it closed the menu before it was deleted
+		return c.receiver.endQuestion(ctx, addr.OfChat(addr.People(ctx, c.client), info.Chat, types.EmptyJID), info.Timestamp)
+	case m.Message == nil:
+		return nil
 	case !isRecovered && c.mayOptOut(info):
 		_, err := c.replay(ctx, m, c.receiver.interpret)
 		return err
