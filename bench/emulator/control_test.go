@@ -119,6 +119,7 @@ func TestRequestFieldsAreDocumented(t *testing.T) {
 		"POST /phones/{n}/(call|hangup)": phone.CallRequest{}, "PATCH /groups/{jid}": server.GroupChange{}, "POST /devices": server.LinkRequest{},
 		"POST /phones/{n}/profile": server.Profile{}, "POST /phones/{n}/contacts": phone.AddressBookEntry{},
 		"POST /phones/{n}/app-state": phone.AppStateChange{}, "POST /phones/{n}/app-state/faults": server.AppStateFaults{},
+		"POST /phones/{n}/greeting": phone.Greeting{}, "POST /phones/{n}/sync": phone.HistoryPolicy{},
 		"POST /stanza": server.RawStanza{}, "POST /versions": server.Versions{}, "POST /faults": fault.Fault{},
 	} {
 		entry := regexp.MustCompile(`(?m)^` + strings.NewReplacer("{", `\{`, "}", `\}`).Replace(calls) + ` .*\n(?: .*\n)*`)

@@ -131,6 +131,11 @@ func (c *Client) Read(ctx context.Context, number string, r phone.ReadRequest) e
 	return c.call(ctx, http.MethodPost, phonePath(number, "read"), r, nil)
 }
 
+// SetGreeting sets a phone's greeting or away message.
+func (c *Client) SetGreeting(ctx context.Context, number string, g phone.Greeting) error {
+	return c.call(ctx, http.MethodPost, phonePath(number, "greeting"), g, nil)
+}
+
 // MarkChat marks a chat as read or unread in a phone's list of chats.
 func (c *Client) MarkChat(ctx context.Context, number string, mark phone.ChatMark) error {
 	return c.call(ctx, http.MethodPost, phonePath(number, "mark"), mark, nil)

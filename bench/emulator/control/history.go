@@ -44,6 +44,13 @@ func (e API) routeHistory(mux *http.ServeMux) {
 		}
 		return struct{}{}, e.Phones.ShareHistory(r.PathValue("number"), &chunk)
 	}))
+	mux.HandleFunc("POST /phones/{number}/sync", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
+		var in phone.HistoryPolicy
+		if err := decode(r, &in); err != nil {
+			return nil, err
+		}
+		return struct{}{}, e.Phones.SetHistoryPolicy(r.PathValue("number"), in)
+	}))
 	mux.HandleFunc("POST /phones/{number}/requests", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in phone.RequestPolicy
 		if err := decode(r, &in); err != nil {
@@ -70,6 +77,11 @@ func (c *Client) ShareHistory(ctx context.Context, number string, chunk *waHisto
 		return err
 	}
 	return c.call(ctx, http.MethodPost, phonePath(number, "chunks"), historyChunk{data}, nil)
+}
+
+// SetHistoryPolicy sets how a phone sends its history to a new device.
+func (c *Client) SetHistoryPolicy(ctx context.Context, number string, policy phone.HistoryPolicy) error {
+	return c.call(ctx, http.MethodPost, phonePath(number, "sync"), policy, nil)
 }
 
 // SetRequestPolicy sets how a phone treats its linked devices' requests for messages.

@@ -32,6 +32,13 @@ func (e API) routePhones(mux *http.ServeMux) {
 		}
 		return map[string]string{"jid": jid}, err
 	}))
+	mux.HandleFunc("POST /phones/{number}/greeting", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
+		var in phone.Greeting
+		if err := decode(r, &in); err != nil {
+			return nil, err
+		}
+		return struct{}{}, e.Phones.SetGreeting(r.PathValue("number"), in)
+	}))
 	mux.HandleFunc("POST /phones/{number}/scan", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in struct{ QR string }
 		if err := decode(r, &in); err != nil {

@@ -29,6 +29,10 @@ type archive struct {
 	policy   RequestPolicy
 	old      int // the number of messages with isOld
 	unsent   []fullChunk
+
+	history   HistoryPolicy
+	recent    []recentChunk
+	isSending bool // a goroutine is about to send the first of recent
 }
 
 // archived is a message in an archive.
@@ -43,6 +47,10 @@ type archived struct {
 	isOld    bool // it comes from AddOldMessages
 
 	isEdited, isRevoked bool
+
+	isGreeting bool
+	isChange   bool                  // a vote or reaction that has its own entry in the inbox
+	details    *waWeb.WebMessageInfo // the fields that HistoryPolicy.Details adds, or nil
 }
 
 // add appends a message. It ignores statuses and channel posts.
@@ -82,6 +90,9 @@ func (p *Phone) archiveReceived(n *node, sender types.JID, message *waE2E.Messag
 	if copied := message.GetDeviceSentMessage(); copied != nil && m.byDevice {
 		m.chat, message = stanza.JID(n, "recipient"), copied.GetMessage()
 	}
+	m.isChange = message.GetReactionMessage() != nil || message.GetEncReactionMessage() != nil || message.GetPollUpdateMessage() != nil
+
+	p.greet(m)
 	p.archive.add(m, message)
 }
 
@@ -93,7 +104,11 @@ func (p *Phone) archiveSent(msg outgoing) {
 	case unwrap(msg.message).GetProtocolMessage() != nil && (msg.edit == editSenderRevoke || msg.edit == editAdminRevoke):
 		p.archive.apply(&change{kind: typeRevoke, target: msg.target})
 	case msg.target == (messageKey{}) && msg.message.GetProtocolMessage() == nil:
-		p.archive.add(archived{id: msg.id, chat: msg.to, author: p.self.LID.User, at: p.server.Now()}, msg.message)
+		p.archive.add(archived{id: msg.id, chat: msg.to, author: p.self.LID.User, at: p.server.Now(), isGreeting: msg.isGreeting}, msg.message)
+	}
+
+	if msg.change != nil {
+		p.archiveChange(msg.id, msg.change)
 	}
 }
 

@@ -29,6 +29,9 @@ const (
 func (p *Phone) sendHistory(device types.JID, keys *node) error {
 	inline := p.server.InlinesHistory(device)
 	for _, chunk := range p.history() {
+		if chunk.GetSyncType() == waHistorySync.HistorySync_RECENT && p.planRecent(device, chunk.Conversations) {
+			continue
+		}
 		inlineChunk := inline && chunk.GetSyncType() == waHistorySync.HistorySync_INITIAL_BOOTSTRAP
 		if err := p.sendChunk(device, keys, chunk, inlineChunk); err != nil {
 			return err
@@ -143,11 +146,12 @@ func (p *Phone) chats() map[string]*waHistorySync.Conversation {
 	defer p.mu.Unlock()
 	chats := make(map[string]*waHistorySync.Conversation)
 	for _, m := range slices.Backward(p.archive.messages) {
-		if m.isOld {
+		if m.isOld || m.isChange && p.archive.history.Details {
 			continue
 		}
 
 		info, _ := p.webMessage(m) // never fails: the archive has encoded the content
+		m.addDetails(info)
 		id := m.chat.String()
 		if chats[id] == nil {
 			chats[id] = &waHistorySync.Conversation{ID: &id, LastMsgTimestamp: info.MessageTimestamp}
@@ -155,6 +159,10 @@ func (p *Phone) chats() map[string]*waHistorySync.Conversation {
 		chats[id].Messages = append(chats[id].Messages, &waHistorySync.HistorySyncMsg{Message: info})
 	}
 
+	if p.archive.history.Details {
+		p.countUnanswered(chats)
+		return chats
+	}
 	for _, m := range p.inbox {
 		switch chat := chats[m.chatJID()]; {
 		case chat == nil:

@@ -75,8 +75,12 @@ func (p *Phone) read(n *node, key messageKey, sender types.JID, message *waE2E.M
 	detail = c.kind + " of " + c.target.id
 	if err != nil {
 		p.recordEvent(referee.KindUndecryptable, sender, key.id, err.Error())
-	} else if p.apply(n, key.id, c) {
-		return detail, false
+	} else {
+		isApplied := p.apply(n, key.id, c)
+		p.archiveChange(key.id, c)
+		if isApplied {
+			return detail, false
+		}
 	}
 	into.Content = c.entry(p.numberOf)
 	switch {

@@ -26,6 +26,8 @@ type outgoing struct {
 	target   messageKey // the message that this one modifies
 
 	unreadable string // Unavailable, Damaged or empty
+	isGreeting bool
+	change     *change // what a vote, reaction or deletion does to the target
 }
 
 // Values of a stanza's edit attribute (types.EditAttribute in whatsmeow).

@@ -32,6 +32,7 @@ func (ps *Phones) Vote(number string, w SendRequest) (string, error) {
 		return "", err
 	}
 	msg.kind, msg.poll = "poll", "vote"
+	msg.change = &change{kind: typeVote, by: p.self.LID, target: msg.target, chosen: vote.SelectedOptions}
 	msg.message = &waE2E.Message{PollUpdateMessage: &waE2E.PollUpdateMessage{
 		PollCreationMessageKey: key, Vote: &waE2E.PollEncValue{EncPayload: payload, EncIV: iv},
 		SenderTimestampMS: proto.Int64(time.Now().UnixMilli()),

@@ -122,6 +122,7 @@ func (ps *Phones) React(number string, w SendRequest) (string, error) {
 		return "", err
 	}
 	msg.kind = "reaction"
+	msg.change = &change{kind: typeReaction, by: p.self.LID, target: msg.target, emoji: w.Emoji}
 	if w.Emoji == "" {
 		msg.edit = editSenderRevoke
 	}
@@ -185,6 +186,7 @@ func (ps *Phones) Revoke(number string, w SendRequest) (string, error) {
 		}
 		msg.edit = editAdminRevoke
 	}
+	msg.change = &change{kind: typeRevoke, by: p.self.LID, target: msg.target}
 	msg.message = &waE2E.Message{ProtocolMessage: &waE2E.ProtocolMessage{Key: key, Type: waE2E.ProtocolMessage_REVOKE.Enum()}}
 	return msg.id, p.send(msg)
 }

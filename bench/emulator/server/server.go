@@ -124,6 +124,16 @@ func (s *Server) Go(f func()) bool {
 	return true
 }
 
+// Sleep waits for d. It returns false if the server is closed first.
+func (s *Server) Sleep(d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-s.ctx.Done():
+		return false
+	}
+}
+
 // nextIDLocked returns a stanza ID that is unique within this server.
 func (s *Server) nextIDLocked(prefix string) string {
 	s.sequence++
