@@ -45,6 +45,8 @@ type Visitor struct {
 	Message func(chat types.JID, m *waWeb.WebMessageInfo) error
 	// State receives the state of each chat that has a subject or unread messages. It may be nil.
 	State func(chat types.JID, state ChatState)
+	// Unread receives the unread count of each chat that has one, even if it is 0. It may be nil.
+	Unread func(chat types.JID, count uint64)
 	// End receives whether the phone has older messages of each chat. It may be nil.
 	End func(chat types.JID, end waHistorySync.Conversation_EndOfHistoryTransferType)
 	Own types.JID // the account, which is the sender of messages without one
@@ -164,6 +166,9 @@ func (v Visitor) chat(f *fields) error {
 			err = v.message(f.nested(head), id, &secrets)
 		case 6:
 			unread = head.value
+			if chat, err := types.ParseJID(id); err == nil && v.Unread != nil {
+				v.Unread(chat, unread)
+			}
 		case 9:
 			timer = head.value
 		case 10:

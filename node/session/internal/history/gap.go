@@ -143,9 +143,9 @@ func (r *recovery) scan(client *whatsmeow.Client, visitor *Visitor, wanted *mess
 }
 
 // holdMessages passes on the messages that scan has found in a chunk.
-func (r *recovery) holdMessages(ctx context.Context, c *importedChunk, wanted *messageHeap) error {
+func (r *recovery) holdMessages(ctx context.Context, c *importedChunk, wanted *messageHeap, unread map[types.JID]uint64) error {
 	rank, _ := rankOf(c.announcement)
-	size, err := r.missed.Hold(ctx, rank, wanted.oldestFirst())
+	size, err := r.missed.Hold(ctx, rank, wanted.oldestFirst(), unread)
 	r.heldBytes += size
 	r.gap.HasLoss = r.gap.HasLoss || wanted.added > len(wanted.all)
 	return err

@@ -81,9 +81,17 @@ func (im *Importer) readChunk(
 		expected.collect(ctx, client, &visitor, keywords)
 	}
 	wanted := messageHeap{limit: fullLimit, cutoffs: make(cutoffs)}
+	unread := make(map[types.JID]uint64)
 	if im.recovery.reads(c.announcement) {
 		keywords = im.recovery.keywords
 		im.recovery.scan(client, &visitor, &wanted)
+		if c.announcement.GetSyncType() == waE2E.HistorySyncType_INITIAL_BOOTSTRAP { // only it is sure to have a chat's newest messages
+			visitor.Unread = func(chat types.JID, count uint64) {
+				if len(unread) < maxChatStates {
+					unread[chat] = count
+				}
+			}
+		}
 	}
 
 	readErr := visitor.Read(ctx, in)
@@ -93,7 +101,7 @@ func (im *Importer) readChunk(
 	if err := keywords.Apply(ctx, client); err != nil {
 		return err
 	}
-	if err := im.recovery.holdMessages(ctx, c, &wanted); err != nil {
+	if err := im.recovery.holdMessages(ctx, c, &wanted, unread); err != nil {
 		return err
 	}
 

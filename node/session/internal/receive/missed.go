@@ -27,6 +27,7 @@ type Missed struct {
 	busy         chan struct{}            // capacity 1; guards the fields below, and is held while one chat is stored
 	chats        map[string][]heldMessage // by the JID under which the phone lists the chat
 	skippedNames map[types.JID]string
+	unread       map[types.JID]uint64 // the phone's counts for chats with held messages
 	result       Recovered
 }
 
@@ -46,6 +47,7 @@ func (rc *Receiver) NewMissed(client *whatsmeow.Client, gap account.Gap) *Missed
 	ms := &Missed{
 		receiver: rc, client: client, gap: gap,
 		busy: make(chan struct{}, 1), chats: make(map[string][]heldMessage), skippedNames: make(map[types.JID]string),
+		unread: make(map[types.JID]uint64),
 	}
 	rc.missed.Store(ms)
 	return ms
@@ -76,7 +78,10 @@ func (ms *Missed) mayOptOut(info *types.MessageInfo) bool {
 }
 
 // Hold takes the wanted messages of a chunk, oldest first, and returns the bytes that it keeps. It applies their receipts immediately.
-func (ms *Missed) Hold(ctx context.Context, chunk byte, messages iter.Seq[*events.Message]) (bytes int, err error) {
+// unread has the phone's counts for the chats whose newest messages are in the chunk.
+func (ms *Missed) Hold(
+	ctx context.Context, chunk byte, messages iter.Seq[*events.Message], unread map[types.JID]uint64,
+) (bytes int, err error) {
 	var held []heldMessage
 	for m := range messages {
 		if err := ms.recordReceipts(ctx, m); err != nil {
@@ -96,6 +101,9 @@ func (ms *Missed) Hold(ctx context.Context, chunk byte, messages iter.Seq[*event
 		for _, m := range held {
 			chat := m.Info.Chat.String()
 			ms.chats[chat] = append(ms.chats[chat], m)
+			if count, ok := unread[m.Info.Chat]; ok {
+				ms.unread[m.Info.Chat] = count
+			}
 		}
 		return nil
 	})

@@ -2,6 +2,7 @@ package receive
 
 import (
 	"context"
+	"errors"
 	"runtime/debug"
 	"slices"
 	"sort"
@@ -67,7 +68,37 @@ func (ms *Missed) storeChat(ctx context.Context, chat address.Chat, held []heldM
 	if err := ms.client.Store.MsgSecrets.PutMessageSecrets(ctx, c.secrets); err != nil {
 		return err
 	}
+	if err := c.markReadOnPhone(ctx, chat, held); err != nil && !errors.Is(err, account.ErrValueRejected) {
+		return err
+	}
 	ms.result.Messages += c.recovered
+	return nil
+}
+
+// markReadOnPhone marks the chat as read, except for as many messages as the phone shows as unread. In doubt, it marks nothing.
+func (c *missedChat) markReadOnPhone(ctx context.Context, chat address.Chat, held []heldMessage) error {
+	unread, ok := c.unread[held[0].Info.Chat]
+	if !ok {
+		return nil
+	}
+	isHeld := make(map[string]bool)
+	for _, m := range held {
+		isHeld[m.Info.ID] = true
+	}
+
+	for _, l := range slices.Backward(c.lines) {
+		switch {
+		case l.author == byAPI: // a reminder may have reset the phone's count
+			return nil
+		case l.author != byCustomer:
+		case unread == 0 && (isHeld[l.id] || l.at.Before(c.gap.From)):
+			return c.receiver.reads.MarkRead(ctx, account.ReadMark{Chat: chat, IDs: []string{l.id}, Silent: true})
+		case !l.storedAt.IsZero(): // the mark of a message that was stored later would cover this one
+			return nil
+		case isHeld[l.id]:
+			unread--
+		}
+	}
 	return nil
 }
 
