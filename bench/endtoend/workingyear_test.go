@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/emulator/phone"
 	"session-manager/bench/testkit/cluster"
 )
 
@@ -50,18 +51,25 @@ type workingYear struct {
 // each transition, and then the invariants in settle must hold.
 func TestWorkingYear(t *testing.T) {
 	t.Parallel()
-	from, to, _ := strings.Cut(*yearSeeds, "-")
+	forSeeds(t, *yearSeeds, func(t *testing.T, seed uint64) {
+		transitions := selectTransitions(t)
+		startWorkingYear(t, seed).run(transitions)
+	})
+}
+
+// forSeeds runs a parallel subtest for each seed in a flag's value.
+func forSeeds(t *testing.T, seeds string, test func(t *testing.T, seed uint64)) {
+	from, to, _ := strings.Cut(seeds, "-")
 	first, firstErr := strconv.ParseUint(from, 10, 32)
 	last, lastErr := strconv.ParseUint(cmp.Or(to, from), 10, 32)
 	if firstErr != nil || lastErr != nil || first > last {
-		t.Fatalf("-year-seeds is %q, want a seed such as 7 or a range such as 2-31", *yearSeeds)
+		t.Fatalf("got the seeds %q, want a seed such as 7 or a range such as 2-31", seeds)
 	}
 
 	for seed := first; seed <= last; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
-			transitions := selectTransitions(t)
-			startWorkingYear(t, seed).run(transitions)
+			test(t, seed)
 		})
 	}
 }
@@ -139,6 +147,7 @@ func (y *workingYear) run(transitions []transition) {
 	y.random.Shuffle(len(transitions), reflect.Swapper(transitions))
 	for _, row := range transitions {
 		start := time.Now()
+		y.setHistory(phone.HistoryPolicy{})
 		y.work()
 		y.checkReceivers(inOrder)
 

@@ -27,6 +27,10 @@ var yearTransitions = []transition{
 	{"kill-unlinked", func(y *workingYear) { y.relinkAfter(y.killUnlinked) }},
 	{"erase-unlinked", (*workingYear).eraseUnlinked},
 	{"answer-unlinked", (*workingYear).answerUnlinked},
+	{"greeting", (*workingYear).greetNewCustomers},
+	{"lost-chunk", (*workingYear).loseChunk},
+	{"kill-recovering", (*workingYear).killRecovering},
+	{"wrong-phone", (*workingYear).linkWrongPhone},
 	{"new-number", (*workingYear).changeNumber},
 	{"logout", (*workingYear).logOut},
 	{"stop", (*workingYear).stopAndStart},
@@ -364,11 +368,12 @@ func (y *workingYear) erase(c *customer) {
 // markErased adds the unique texts of a customer's chat to what must be gone.
 func (y *workingYear) markErased(c *customer) {
 	y.erased = append(y.erased, y.texts[c]...)
-	y.erased = append(y.erased, slices.DeleteFunc(slices.Clone(c.shown), func(text string) bool { return text == dayGoodbye })...)
+	isCommon := func(text string) bool { return text == dayGoodbye || text == longGreeting }
+	y.erased = append(y.erased, slices.DeleteFunc(slices.Clone(c.shown), isCommon)...)
 }
 
 // nextSecond separates earlier messages from later ones, because WhatsApp's timestamps are whole seconds.
-func (y *workingYear) nextSecond() {
+func (f *fixture) nextSecond() {
 	now := time.Now().Unix()
-	testwait.Eventually(y.t, "the next second", func() bool { return time.Now().Unix() > now })
+	testwait.Eventually(f.t, "the next second", func() bool { return time.Now().Unix() > now })
 }
