@@ -107,6 +107,11 @@ func (d *workingDay) optIn(c *customer) {
 }
 
 func (d *workingDay) ownerWrites(c *customer) {
+	d.inbox(d.number) // waits until the phone has the last message
+	for range 4 {     // a reply within 3 s counts as a greeting
+		d.nextSecond()
+	}
+
 	d.waitStored(c, d.write(d.number, c.number, d.text("owner")))
 	c.gets(d.text("owner"), "phone")
 	c.unread = 0

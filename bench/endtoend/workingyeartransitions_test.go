@@ -93,10 +93,6 @@ func (y *workingYear) answerUnlinked() {
 	y.ask(c)
 	y.answered = y.text("question")
 	c.forBot = y.delivered[c].forBot
-	y.inbox(y.number) // waits until the phone has the question
-	for range 4 {     // a reply within 3 s counts as a greeting
-		y.nextSecond()
-	}
 	y.tell("The owner answers on the phone.")
 	y.ownerWrites(c)
 	y.written++
