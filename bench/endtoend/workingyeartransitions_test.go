@@ -33,6 +33,7 @@ var yearTransitions = []transition{
 	{"wrong-phone", (*workingYear).linkWrongPhone},
 	{"new-number", (*workingYear).changeNumber},
 	{"logout", (*workingYear).logOut},
+	{"skip", (*workingYear).skipGap},
 	{"stop", (*workingYear).stopAndStart},
 	{"ban", (*workingYear).ban},
 	{"suspend", (*workingYear).suspend},
@@ -117,13 +118,23 @@ func (y *workingYear) logOut() {
 	y.nextSecond()
 	y.command("logout")
 	y.checkState("DISCONNECTED_LOGOUT")
-
-	if y.hasHistory {
-		y.meanwhile(arrivesAtRelink)
-	} else {
-		y.meanwhile(optOutArrives)
-	}
+	y.meanwhile(arrivesAtRelink)
 	y.link()
+}
+
+// skipGap turns the recovery off for one gap. An account that imports its history would get the messages anyway.
+func (y *workingYear) skipGap() {
+	if y.hasHistory {
+		return
+	}
+
+	y.set(settings{"recover_missed": false})
+	y.unlink()
+	y.meanwhile(optOutArrives)
+	y.link()
+
+	y.settle()
+	y.set(settings{"recover_missed": true})
 }
 
 func (y *workingYear) stopAndStart() {
