@@ -1,6 +1,7 @@
 package receive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"runtime/debug"
@@ -167,7 +168,8 @@ func (c *missedChat) store(ctx context.Context, m *events.Message) error {
 	case err != nil, stored != nil && !stored.IsMessage():
 		return err
 	case stored != nil:
-		if isRecovered && stored.Missed && c.gap.State == account.GapRecovering { // an attempt was interrupted
+		isOfThisGap := stored.Missed && !stored.Entry.StoredAt.Before(cmp.Or(c.gap.FirstTo, c.gap.To))
+		if isRecovered && isOfThisGap && c.gap.State == account.GapRecovering { // an attempt was interrupted
 			c.recovered++
 		}
 		return c.storeChange(ctx, m, stored)
