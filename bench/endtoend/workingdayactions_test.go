@@ -27,7 +27,7 @@ var dayActions = []dayAction{
 	{"a bot replies unless it is paused", 8, (*workingDay).botReplies},
 	{"an agent takes over from the bot", 3, (*workingDay).pauseBot},
 	{"the chat is handed back to the bot", 4, (*workingDay).resumeBot},
-	{"an agent sends", 6, func(d *workingDay, c *customer) { d.sendDirectly(c, object{"by_person": true}) }},
+	{"an agent sends", 6, (*workingDay).agentSends},
 	{"an agent answers in Chatwoot", 6, (*workingDay).answerInChatwoot},
 	{"an agent resolves the conversation", 14, (*workingDay).resolve},
 	{"a caller repeats a send", 6, (*workingDay).repeatSend},
@@ -79,9 +79,16 @@ func (d *workingDay) botReplies(c *customer) {
 	}
 }
 
-// pauseBot first waits for the customer's bursts, because the pause would drop a waiting one.
+// waitBursts precedes a pause or a person's answer, which would drop a waiting burst.
+func (d *workingDay) waitBursts(c *customer) { d.bot.wantTexts(c.number, c.forBot...) }
+
+func (d *workingDay) agentSends(c *customer) {
+	d.waitBursts(c)
+	d.sendDirectly(c, object{"by_person": true})
+}
+
 func (d *workingDay) pauseBot(c *customer) {
-	d.bot.wantTexts(c.number, c.forBot...)
+	d.waitBursts(c)
 	d.call("PUT", "/chats/"+c.number+"/bot-pause", object{"minutes": 60}, http.StatusOK, nil)
 	c.isPaused = true
 }
@@ -111,6 +118,7 @@ func (d *workingDay) ownerWrites(c *customer) {
 	for range 4 {     // a reply within 3 s counts as a greeting
 		d.nextSecond()
 	}
+	d.waitBursts(c)
 
 	d.waitStored(c, d.write(d.number, c.number, d.text("owner")))
 	c.gets(d.text("owner"), "phone")

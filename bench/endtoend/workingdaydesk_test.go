@@ -56,6 +56,7 @@ func (d *workingDay) answerInChatwoot(c *customer) {
 	if !c.desk.isOpen || !c.isKnown {
 		return
 	}
+	d.waitBursts(c)
 	text := d.text("agent")
 	id := d.answer(deskMessage{Conversation: d.checkDesk(c), Content: text})
 	if c.optedOut {
