@@ -64,6 +64,7 @@ var chatProbes = map[string]chatProbe{
 	"GET /messages/{id}/transcript": {request: "/messages/CHAT/transcript", own: "SAME", other: "OTHER",
 		more: []string{"/messages/SAME/transcript", "/messages/SAME/transcript?chat=", "/messages/SAME/transcript?chat=" + otherGroup}},
 	"GET /sends/{id}":     {request: "/sends/CHAT", own: "OWN", other: "OTHER", more: []string{"/sends/SAME"}, reveals: "played"},
+	"GET /rejected-sends": {request: "/rejected-sends?to=CHAT", more: []string{"/rejected-sends"}},
 	"GET /outbox":         {request: "/outbox?to=CHAT", more: []string{"/outbox"}},
 	"GET /outbox/{id}":    {request: "/outbox/CHAT", own: "out_own", other: "out_other"},
 	"DELETE /outbox/{id}": {request: "/outbox/CHAT", own: "out_own", other: "out_other"},

@@ -92,7 +92,7 @@ func (r *Router) serveNode(req *call.Request) (resp call.Response) {
 		}
 		elapsed := time.Since(started)
 		r.metrics.observe(r.metrics.nodes[req.Action], resp.Status, elapsed)
-		r.accessLog.Record(req, accesslog.Node, nil, resp.Status, elapsed)
+		r.accessLog.Record(req, accesslog.Node, nil, &resp, elapsed)
 	}()
 	counter := r.inFlight.Begin(req.Cliente)
 	if counter == nil {

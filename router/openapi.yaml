@@ -4487,6 +4487,54 @@ paths:
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
         5XX: {$ref: "#/components/responses/ProxyError"}
+  /rejected-sends:
+    get:
+      operationId: listRejectedSends
+      tags: [messages]
+      summary: List rejected sends
+      description: |-
+        Returns the requests to send that got an error in the last 7 days, the latest first, without their content. An account keeps at
+        most 1,000. An entry appears within seconds. Items that fail after the outbox has accepted them are in `GET /outbox` instead.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: to
+          in: query
+          description: Select only the sends to this person or group, however their address was written.
+          schema: {$ref: "#/components/schemas/ChatAddress"}
+        - {$ref: "#/components/parameters/CountryQuery"}
+        - {$ref: "#/components/parameters/PageLimit"}
+        - name: cursor
+          in: query
+          description: The `next_cursor` of the previous page.
+          schema: {type: string, pattern: "^[0-9]{0,18}$"}
+      responses:
+        "200":
+          description: A page of rejected sends.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/RejectedSendList"}
+              example:
+                rejected_sends:
+                  - timestamp: "2026-12-26T18:30:00.000Z"
+                    first_at: "2026-12-26T18:29:00.000Z"
+                    count: 2
+                    to_last_digits: "0002"
+                    code: RECIPIENT_OPTED_OUT
+                    route: POST /send
+                    sent_by: crm
+                    request_id: 8YB3K0QZ4M-17
+                    resolved_at: null
+                next_cursor: null
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /sends/{id}:
     get:
       operationId: getSend
@@ -9216,6 +9264,31 @@ components:
         phone: {type: [string, "null"], description: "The number as stored, or `null` if it is invalid or hidden."}
         warning: {type: string, description: "Present if the number is listed, but isn't valid in its country, and so may protect nobody."}
         error: {$ref: "#/components/schemas/OutboxError", description: Why the number is invalid.}
+    RejectedSendList:
+      type: object
+      required: [rejected_sends, next_cursor]
+      properties:
+        rejected_sends: {type: array, items: {$ref: "#/components/schemas/RejectedSend"}}
+        next_cursor: {type: [string, "null"], description: "The `cursor` of the next page, or `null` on the last page."}
+    RejectedSend:
+      description: A request to send that got an error, together with the identical requests that got the same error.
+      type: object
+      required: [timestamp, first_at, count, to_last_digits, code, route, sent_by, request_id, resolved_at]
+      properties:
+        timestamp: {type: string, format: date-time, description: When it was last rejected.}
+        first_at: {type: string, format: date-time, description: When it was first rejected.}
+        count: {type: integer, description: How often it was rejected.}
+        to_last_digits:
+          type: [string, "null"]
+          description: The recipient's last four digits. `null` if the address was invalid, or a limit rejected the request unread.
+        code: {type: string, description: "The error code. After `SEND_OUTCOME_UNKNOWN`, the message may have arrived."}
+        route: {type: string, description: "The method and the route, such as `POST /send`."}
+        sent_by: {type: [string, "null"], description: The name of the API key.}
+        request_id: {type: string, description: "The last request's `X-Request-Id`. It is empty for a message from Chatwoot."}
+        resolved_at:
+          type: [string, "null"]
+          format: date-time
+          description: When a request with the same body or the same `Idempotency-Key` succeeded.
     OptOutList:
       type: object
       required: [opt_outs, next_cursor]

@@ -18,7 +18,6 @@ import (
 	"context"
 	"crypto/tls"
 	_ "embed"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -50,6 +49,7 @@ import (
 	"session-manager/router/api/link"
 	"session-manager/router/api/media"
 	"session-manager/router/api/outbox"
+	"session-manager/router/api/rejected"
 	"session-manager/router/call"
 	"session-manager/router/internal/accesslog"
 	"session-manager/router/internal/chatscope"
@@ -135,6 +135,7 @@ type Stores struct {
 	Chatwoot  chatwoot.Stores
 	Addresses outbox.AddressStore
 	Batches   outbox.Reports
+	Rejected  rejected.Store
 
 	Links       link.Store
 	Revocations keys.Revocations
@@ -216,8 +217,10 @@ func New(cfg Config) (*Router, error) {
 		Exchange: http.HandlerFunc(r.serveExchange), OnRejected: r.metrics.peerAuthFailures.Inc, ReadTimeout: l.ReadTimeout,
 		IdleTimeout: l.IdleTimeout, MaxHeader: l.MaxHeader,
 	})
+	recorder := rejected.Recorder{Store: r.rejectedSends, Next: r.serve}
 	r.edge = edge.New(r.ctx, edge.Config{
-		Actions: r.table, Cloud: r.cloud, Serve: r.serve, Timeout: l.timeout, OnDelivered: r.sendReport, Audit: r.admin.RecordAudit,
+		Serve: recorder.Serve, OnUnserved: recorder.Unserved,
+		Actions: r.table, Cloud: r.cloud, Timeout: l.timeout, OnDelivered: r.sendReport, Audit: r.admin.RecordAudit,
 		Observe: r.metrics.served, OnPanic: r.onPanic, Keys: cfg.Keys, DefaultCliente: cfg.DefaultCliente, Origins: cfg.Origins,
 		TrustedProxies: cfg.TrustedProxies, EndsStream: r.suspension.EndsStream, OAuth: r.oauth,
 		BaseURL: cfg.PublicURL, RequestIDPrefix: cfg.Incarnation[max(0, len(cfg.Incarnation)-10):] + "-", // the end of a ULID is random
@@ -283,8 +286,8 @@ func isStoreError(resp *call.Response) bool {
 		return false
 	}
 
-	var body call.ErrorBody
-	return json.Unmarshal(resp.Body, &body) == nil && (body.Code == codes.StoreUnavailable.Name || body.Code == codes.StoreFailed.Name)
+	code := resp.ErrorCode()
+	return code == codes.StoreUnavailable.Name || code == codes.StoreFailed.Name
 }
 
 // confine keeps a request within the chats of its key, and serves it.

@@ -20,6 +20,7 @@ import (
 	"session-manager/router/api/media"
 	"session-manager/router/api/outbox"
 	"session-manager/router/api/profile"
+	"session-manager/router/api/rejected"
 	"session-manager/router/api/stories"
 	"session-manager/router/call"
 	"session-manager/router/internal/chatscope"
@@ -39,11 +40,11 @@ func (r *Router) actions() []call.Action {
 	links := link.Routes(r.api, link.Config{Stores: r.linkStores, Keys: r.cfg.Keys, PublicURL: r.cfg.PublicURL})
 	bridge := chatwoot.Routes(r.api, chatwoot.Config{
 		Stores: r.bridgeStores, Outbox: r.outboxConfig().Stores, KeyProblem: r.bridgeKeyProblem, KeyName: r.cfg.Keys.NameOf,
-		ResumeBot: r.resumeBot,
+		ResumeBot: r.resumeBot, Rejected: r.rejectedSends,
 	})
 	return slices.Concat(r.api.Routes(), people, queued, links, bridge, groups.Routes(r.api), channels.Routes(r.api),
 		chatstate.Routes(r.api), profile.Routes(r.api), stories.Routes(r.api), emulated.Routes(r.api, r.cfg.Emulator),
-		r.media.Routes(), r.admin.Routes(), r.oauth.Routes(), []call.Action{
+		r.media.Routes(), r.admin.Routes(), r.oauth.Routes(), rejected.Routes(r.api, r.rejectedSends), []call.Action{
 			r.mcpRoute(),
 			{Name: "events", Route: "GET /events", Scope: keys.Read, Account: call.ByHeaderOrAll, Number: 9,
 				Flags: call.Slow | call.Streaming, Query: "types", Owner: r.openStream, Local: r.events},
@@ -111,6 +112,8 @@ func (r *Router) phone(ctx context.Context, c ownership.Cliente) (string, error)
 	found, _, _, err := sessions.Get(ctx, c)
 	return strings.TrimPrefix(found.Phone, "+"), err
 }
+
+func (r *Router) rejectedSends() rejected.Store { return r.cfg.Stores().Rejected }
 
 func (r *Router) bridgeStores() chatwoot.Stores { return r.cfg.Stores().Chatwoot }
 

@@ -15,7 +15,8 @@ import (
 // nodeTables lists the tables that hold the state of nodes rather than accounts. They may change at any time.
 var nodeTables = map[string]bool{
 	"birth": true, "notes": true, "probes": true, "crashes": true, "goose_db_version": true, "sqlite_sequence": true,
-	"nodes": true, "message_counts": true, "message_totals": true, // any node adds to the counters, seconds after the messages
+	"rejected_sends": true,                                                 // written by the node that responds
+	"nodes":          true, "message_counts": true, "message_totals": true, // any node adds to the counters, seconds after the messages
 	"usage_progress": true, "usage_cursors": true, "usage_days": true, "usage_placeholders": true,
 }
 

@@ -21,6 +21,7 @@ import (
 	"session-manager/node/store/outbox"
 	"session-manager/node/store/overview"
 	"session-manager/node/store/purge"
+	"session-manager/node/store/rejected"
 	"session-manager/node/store/seal"
 	"session-manager/node/store/searchindex"
 	"session-manager/node/store/settings"
@@ -74,6 +75,7 @@ type Store struct {
 	Bridges   *bridges.Store
 	Outbox    *outbox.Store
 	Links     *links.Store
+	Rejected  *rejected.Store
 
 	Eraser *purge.Eraser
 	Pruner *purge.Pruner
@@ -166,7 +168,8 @@ func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.
 	s.Bridges = bridges.NewStore(db, s.Outbox)
 	s.BotPauses = botpauses.NewStore(db, s.Contacts)
 	s.Pruner = purge.NewPruner(db, s.Webhooks.CountExpired)
-	s.Eraser = purge.NewEraser(db, s.Contacts, s.Settings, s.Events, s.Pruner)
+	s.Rejected = rejected.NewStore(db, s.Contacts)
+	s.Eraser = purge.NewEraser(db, s.Contacts, s.Settings, s.Events, s.Pruner, s.Rejected)
 	s.Accounts = admin.NewAccounts(db, s.Webhooks)
 	s.Counters, s.Nodes, s.Problems = overview.NewCounters(db), overview.NewNodes(db), overview.NewProblems(db)
 	s.Versions = admin.NewVersions(db, members, s.Nodes, s.Audit)
@@ -184,5 +187,6 @@ func (s *Store) Close() error {
 	s.Accounts.Close()
 	s.Devices.Close()
 	s.Counters.Close()
+	s.Rejected.Close()
 	return s.DB.Close()
 }

@@ -42,6 +42,7 @@ type Response struct {
 	Epoch         string      // ownership epoch
 	Report        string      // node to notify once the response is delivered: Here, or the owner's address
 
+	Code  string               // the native error code, if Body is in another format; not forwarded
 	Audit account.AuditDetails // for the request's audit entry; not forwarded
 }
 
@@ -77,6 +78,17 @@ type ErrorBody struct {
 	Error   bool   `json:"error"`
 	Code    string `json:"code"`
 	Message string `json:"message"`
+}
+
+// ErrorCode returns the code of an error response, or "" if it has none.
+func (resp *Response) ErrorCode() string {
+	if resp.Code != "" || resp.Status < http.StatusBadRequest {
+		return resp.Code
+	}
+
+	var body ErrorBody
+	_ = json.Unmarshal(resp.Body, &body)
+	return body.Code
 }
 
 // FullErrorBody is the error response body with the fields that were added later.

@@ -17,6 +17,7 @@ import (
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/outbox"
+	"session-manager/node/store/rejected"
 	"session-manager/node/store/schema"
 	"session-manager/node/store/seal"
 	"session-manager/node/store/settings"
@@ -42,14 +43,17 @@ type Eraser struct {
 	settings *settings.Store
 	events   *eventlog.Store
 	pruner   *Pruner
+	rejected *rejected.Store
 
 	pass   atomic.Pointer[pass] // the pass in progress, or else the next one
 	erased chan struct{}        // wakes Run
 }
 
 // NewEraser returns an Eraser for db.
-func NewEraser(db *database.Client, directory *contacts.Directory, set *settings.Store, events *eventlog.Store, pruner *Pruner) *Eraser {
-	e := &Eraser{db: db, contacts: directory, settings: set, events: events, pruner: pruner, erased: make(chan struct{}, 1)}
+func NewEraser(
+	db *database.Client, directory *contacts.Directory, set *settings.Store, events *eventlog.Store, pruner *Pruner, sends *rejected.Store,
+) *Eraser {
+	e := &Eraser{db: db, contacts: directory, settings: set, events: events, pruner: pruner, rejected: sends, erased: make(chan struct{}, 1)}
 	e.pass.Store(newPass())
 	return e
 }

@@ -15,6 +15,7 @@ import (
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/redact"
+	"session-manager/node/store/rejected"
 	"session-manager/node/store/schema"
 )
 
@@ -68,6 +69,9 @@ func (a *Account) ErasePerson(ctx context.Context, jids address.Chat, onFile fun
 		return err
 	}
 	if err := a.redactSubjects(ctx, redacted); err != nil {
+		return err
+	}
+	if err := a.eraseRejectedSends(ctx, all); err != nil {
 		return err
 	}
 	if err := a.unwatch(ctx, all); err != nil {
@@ -240,6 +244,14 @@ func (a *Account) redactSubjects(ctx context.Context, p redact.Redactor) error {
 			}
 		}
 		return nil
+	})
+}
+
+func (a *Account) eraseRejectedSends(ctx context.Context, jids address.Chat) error {
+	return a.guard.Transact(ctx, func(ctx context.Context) error {
+		_, err := a.guard.DB.Exec(ctx, "DELETE FROM rejected_sends WHERE "+rejected.OfRecipient,
+			int64(a.guard.Hold.Cliente()), a.eraser.rejected.Hashes(jids))
+		return err
 	})
 }
 

@@ -14,6 +14,7 @@ import (
 	"session-manager/node/lib/numberform"
 	"session-manager/node/ownership"
 	"session-manager/node/store/redact"
+	"session-manager/node/store/rejected"
 )
 
 // A page of a person's data ends early at either of these limits, because a log may be long and its events large.
@@ -126,6 +127,7 @@ func (e *Eraser) dataSources(ctx context.Context, c ownership.Cliente, jids addr
 		e.rowSource("outbox_items", "cliente + 0 = $1::bigint AND chat <> '' AND chat = ANY ($2::text[])", int64(c), []string(all)),
 		e.rowSource("files", filesOfPerson, int64(c), p.LID, address.Phone(p.Phone)),
 		e.rowSource("known_numbers", pairOfPerson, int64(c), address.User(p.LID), p.Phone),
+		e.rowSource("rejected_sends", rejected.OfRecipient, int64(c), e.rejected.Hashes(all)),
 		e.watchedSource(c, all),
 	}, e.declaredSources(c, device, p.LID, address.Phone(p.Phone))...)
 

@@ -100,6 +100,9 @@ var Tables = []Table{
 	{Name: "bot_pauses", Key: "cliente, chat", Account: "cliente",
 		Person: inChat, Number: DeletedWithNumber, Content: None,
 		Expiry: Expiry{Column: "ends_at", Age: account.BotPauseRetention, Where: "needs_person_since = 0", Job: "needs_person"}},
+	{Name: "rejected_sends", Key: "cliente, request, code", Account: "cliente", ErasedBy: cascade,
+		Person: Fate{By: "purge.Account.eraseRejectedSends"}, Number: None, Content: None,
+		Expiry: Expiry{Column: "last_at", Age: account.RejectedSendRetention}, Withheld: []string{"retry_key", "recipient", "key_name"}},
 	{Name: "message_counts", Key: "cliente, slot", Account: "cliente", Bounded: true, ErasedBy: cascade,
 		Person: None, Number: None, Content: None},
 

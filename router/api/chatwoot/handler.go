@@ -21,6 +21,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/router/api"
 	"session-manager/router/api/outbox"
+	"session-manager/router/api/rejected"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
 	"session-manager/router/internal/rest"
@@ -54,8 +55,9 @@ type Stores struct {
 
 // Config holds what the route needs besides the api.Handler. The functions return nil values while the node is starting.
 type Config struct {
-	Stores func() Stores
-	Outbox func() outbox.Stores
+	Rejected func() rejected.Store
+	Stores   func() Stores
+	Outbox   func() outbox.Stores
 	// KeyProblem returns why a bridge's API key no longer lets it send, or "".
 	KeyProblem func(ctx context.Context, bridge *account.Webhook) (string, error)
 	// KeyName returns the name of the key that account.Chatwoot.APIKey refers to.

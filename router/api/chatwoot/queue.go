@@ -46,7 +46,7 @@ func (c *callback) queue(ctx context.Context, failed []account.ChatwootMessage) 
 	return err
 }
 
-func (c *callback) tryQueue(ctx context.Context, failed []account.ChatwootMessage) error {
+func (c *callback) tryQueue(ctx context.Context, failed []account.ChatwootMessage) (err error) {
 	if problem, err := c.problem(ctx); err != nil || problem != "" {
 		return cmp.Or[error](err, rejection(problem))
 	}
@@ -58,6 +58,8 @@ func (c *callback) tryQueue(ctx context.Context, failed []account.ChatwootMessag
 	if err != nil {
 		return err
 	}
+	defer func() { c.recordOutcome(jids.JID(), err) }()
+
 	messages, err := c.split(ctx)
 	if err != nil {
 		return err
@@ -87,6 +89,24 @@ func (c *callback) tryQueue(ctx context.Context, failed []account.ChatwootMessag
 		parts = append(parts, part)
 	}
 	return c.store.Queue(ctx, c.webhook, requests, parts)
+}
+
+// recordOutcome updates the account's rejected sends. The router can't, because a callback succeeds even if its message is rejected.
+func (c *callback) recordOutcome(to string, err error) {
+	store := c.cfg.Rejected()
+	sum := sha256.Sum256(fmt.Appendln(nil, c.webhook.ID, c.ID))
+	id := account.SendIdentity{Request: sum, Key: sum}
+
+	code, _ := codes.Of(err)
+	if _, ok := errors.AsType[rejection](err); ok {
+		code = codes.InvalidRequest
+	}
+	switch {
+	case err == nil:
+		store.Accept(c.cliente(), id)
+	case code != nil:
+		store.Reject(c.cliente(), id, account.RejectedSend{Recipient: to, Route: "POST /chatwoot/{id}/{token}", Code: code.Name})
+	}
 }
 
 // newRequest returns the request for a part of the message. Its key has spaces, which callers' keys can't contain.

@@ -41,10 +41,11 @@ func New(log *slog.Logger, enabled bool) *Log {
 }
 
 // Record logs a completed request. method may be nil if the request used the method of its route.
-func (l *Log) Record(req *call.Request, from Source, method []byte, status int, took time.Duration) {
+func (l *Log) Record(req *call.Request, from Source, method []byte, resp *call.Response, took time.Duration) {
 	if l == nil || !l.enabled && (req.Action == nil || req.Action.Flags&(call.Idempotent|call.Cloud) == 0) {
 		return
 	}
+	status := resp.Status
 	level := slog.LevelInfo
 	// A rejected key already has a log line, and callers without a key must not use up the limit.
 	if !l.enabled && (status < http.StatusBadRequest || status == http.StatusUnauthorized || !l.failures.Allow()) {
@@ -62,7 +63,10 @@ func (l *Log) Record(req *call.Request, from Source, method []byte, status int, 
 	if method != nil {
 		verb = knownMethod(method)
 	}
-	var sentBy slog.Attr // handlers omit an empty one
+	var code, sentBy slog.Attr // handlers omit an empty one
+	if name := resp.ErrorCode(); name != "" {
+		code = slog.String("code", name)
+	}
 	if name := req.KeyName(); name != "" {
 		sentBy = slog.String("sent_by", name)
 	}
@@ -70,7 +74,7 @@ func (l *Log) Record(req *call.Request, from Source, method []byte, status int, 
 	l.log.LogAttrs(context.Background(), level, "request",
 		slog.String("request_id", req.RequestID), slog.String("method", verb), slog.String("route", route),
 		slog.Int64("cliente", int64(req.Cliente)), slog.Int("status", status),
-		slog.Float64("duration_ms", float64(took.Microseconds())/1000), slog.String("source", string(from)), sentBy)
+		slog.Float64("duration_ms", float64(took.Microseconds())/1000), slog.String("source", string(from)), sentBy, code)
 }
 
 // knownMethod returns a standard method as it is, and "OTHER" for any other text that a caller sent in its place.

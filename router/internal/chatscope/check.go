@@ -41,8 +41,8 @@ func inArg(name string) check {
 	}
 }
 
-// checkOutboxList checks GET /outbox, which must name one recipient.
-func (g *Guard) checkOutboxList(req *call.Request) error {
+// checkRecipientFilter checks a request for a list, which must name one recipient.
+func (g *Guard) checkRecipientFilter(req *call.Request) error {
 	if !req.HasArg("to") {
 		return forbiddenError("needs the parameter to, with one of them")
 	}

@@ -75,12 +75,12 @@ func (h *Handler) explainNotReady(req *call.Request, resp call.Response) call.Re
 		return resp
 	}
 	s, rejected := h.session(req)
-	switch reason := nativeError(&resp).Message; {
+	switch native := nativeError(&resp); {
 	case rejected.Status != 0:
 	case s.isBanned():
-		return reject(req, metaBanned, reason)
+		return rejectAs(req, metaBanned, native)
 	case s.State.IsTransitional():
-		b := reject(req, metaUnavailable, reason)
+		b := rejectAs(req, metaUnavailable, native)
 		b.RetryAfter = 1
 		return b
 	}

@@ -128,10 +128,19 @@ func reject(req *call.Request, f metaError, details string) call.Response {
 // rejectWith is like reject with explicit values for error_data and is_transient.
 func rejectWith(req *call.Request, f metaError, data errorData, isTransient bool) call.Response {
 	data.Product = product
-	return call.JSON(f.status, errorResponse{errorBody{
+	resp := call.JSON(f.status, errorResponse{errorBody{
 		Message: fmt.Sprintf("(#%d) %s", f.code, cmp.Or(f.title, data.Details)), Type: "OAuthException", Code: f.code, Subcode: f.subcode,
 		Data: data, Transient: isTransient, Trace: req.RequestID,
 	}})
+	resp.Code = codes.InvalidRequest.Name
+	return resp
+}
+
+// rejectAs returns a native error as the given one of Meta's.
+func rejectAs(req *call.Request, f metaError, native call.ErrorBody) call.Response {
+	resp := reject(req, f, native.Message)
+	resp.Code = native.Code
+	return resp
 }
 
 // TranslateError converts a native error response to the Cloud API's format, and returns other responses unchanged.
@@ -157,6 +166,7 @@ func TranslateError(req *call.Request, resp call.Response) call.Response {
 	if b.Reason = resp.Reason; f.status == http.StatusServiceUnavailable || f.status == http.StatusTooManyRequests {
 		b.RetryAfter = max(1, resp.RetryAfter)
 	}
+	b.Code = native.Code
 	b.Owner, b.Epoch, b.Report, b.MissingScopes = resp.Owner, resp.Epoch, resp.Report, resp.MissingScopes
 	return b
 }

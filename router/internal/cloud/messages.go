@@ -123,7 +123,7 @@ func (h *Handler) send(req *call.Request, route string, m sendBody, args []call.
 		resp = h.native(req, route, m, args...)
 	}
 	if hasCode(&resp, codes.MediaUnknown) || hasCode(&resp, codes.MediaGone) { // makes the client upload the file again
-		return reject(req, metaUploadFailed, nativeError(&resp).Message)
+		return rejectAs(req, metaUploadFailed, nativeError(&resp))
 	}
 	return resp
 }

@@ -42,6 +42,7 @@ type Config struct {
 	// It must not block.
 	OnDelivered func(req *call.Request, report, epoch string)
 	Audit       func(req *call.Request, start time.Time, e account.AuditEntry) // called after an audited request
+	OnUnserved  func(req *call.Request, resp call.Response)                    // a limit has kept an authorized request from Serve; may be nil
 	Observe     func(a *call.Action, status int, took time.Duration)
 	OnPanic     func(req *call.Request, p any) call.Response // returns the response for a request that panicked
 	EndsStream  func(req *call.Request) bool                 // reports whether a stream must end although its key is valid
@@ -194,7 +195,7 @@ func (s *Server) handleExpect(baseCtx context.Context, ctx *fasthttp.RequestCtx,
 	s.write(ctx, req, &h, &resp)
 	s.cfg.Observe(Malformed, resp.Status, 0)
 	req.Action = action
-	s.cfg.AccessLog.Record(req, accesslog.Caller, ctx.Method(), resp.Status, 0)
+	s.cfg.AccessLog.Record(req, accesslog.Caller, ctx.Method(), &resp, 0)
 	return resp.Status
 }
 
@@ -207,7 +208,7 @@ func (s *Server) malformed(ctx *fasthttp.RequestCtx, err error) {
 	s.write(ctx, req, &headers{}, &resp)
 	ctx.Response.Header.SetConnectionClose()
 	s.cfg.Observe(Malformed, resp.Status, 0)
-	s.cfg.AccessLog.Record(req, accesslog.Caller, nil, resp.Status, 0)
+	s.cfg.AccessLog.Record(req, accesslog.Caller, nil, &resp, 0)
 }
 
 // allowWrite extends the write deadline for a response sent outside the handler. fasthttp leaves the previous

@@ -66,7 +66,7 @@ func (c *caller) Run(n call.Nested) call.Response {
 	method, _, _ := strings.Cut(n.Route, " ")
 	took := time.Since(start)
 	cfg.Observe(action, resp.Status, took)
-	cfg.AccessLog.Record(req, accesslog.Caller, []byte(method), resp.Status, took)
+	cfg.AccessLog.Record(req, accesslog.Caller, []byte(method), &resp, took)
 	return resp
 }
 

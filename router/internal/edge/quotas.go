@@ -15,7 +15,8 @@ func isForOwner(a *call.Action) bool { return a.Owner != nil || a.Flags&call.Clo
 func (s *Server) checkRate(req *call.Request, key string) (resp call.Response, ok bool) {
 	if s.cfg.Rates != nil {
 		if wait := s.cfg.Rates.Wait(key, req.Cliente); wait > 0 {
-			return req.RejectFor(wait, codes.RateLimited, "Too many requests per second (--rate-limit); wait for Retry-After"), false
+			resp = req.RejectFor(wait, codes.RateLimited, "Too many requests per second (--rate-limit); wait for Retry-After")
+			return s.unserved(req, resp), false
 		}
 	}
 	return resp, true
@@ -31,14 +32,14 @@ func (s *Server) withinQuotas(req *call.Request, serve func() call.Response) cal
 			pool, holder = s.cfg.Operators, fair.Holder{}
 		}
 		if !pool.TryAcquire(holder, 1) {
-			return req.Reject(codes.ServerBusy)
+			return s.unserved(req, req.Reject(codes.ServerBusy))
 		}
 		defer pool.Release(holder, 1)
 	}
 	if isForOwner(action) && req.Cliente != 0 {
 		counter := s.cfg.InFlight.Begin(req.Cliente)
 		if counter == nil {
-			return req.Reject(codes.SessionBusy)
+			return s.unserved(req, req.Reject(codes.SessionBusy))
 		}
 		defer counter.End()
 	}
@@ -48,4 +49,12 @@ func (s *Server) withinQuotas(req *call.Request, serve func() call.Response) cal
 			"This key has too many event streams on this node; omit X-Cliente-Id to receive all accounts on one stream")
 	}
 	return serve()
+}
+
+// unserved reports and returns the rejection of an authorized request that doesn't reach Config.Serve.
+func (s *Server) unserved(req *call.Request, resp call.Response) call.Response {
+	if s.cfg.OnUnserved != nil {
+		s.cfg.OnUnserved(req, resp)
+	}
+	return resp
 }

@@ -38,7 +38,7 @@ func (s *Server) serve(baseCtx context.Context, ctx *fasthttp.RequestCtx, truste
 	s.write(ctx, req, &h, &resp)
 	took := time.Since(start)
 	s.cfg.Observe(req.Action, resp.Status, took)
-	s.cfg.AccessLog.Record(req, accesslog.Caller, ctx.Method(), resp.Status, took)
+	s.cfg.AccessLog.Record(req, accesslog.Caller, ctx.Method(), &resp, took)
 	if resp.Stream == nil && resp.Report == "" { // otherwise a callback still refers to req
 		s.requests.Put(req)
 	}
@@ -121,7 +121,8 @@ func (s *Server) readAndServe(ctx *fasthttp.RequestCtx, req *call.Request) (resp
 	if action.Flags&call.HasBody != 0 || checksBody {
 		b, rejected := s.body(ctx, req)
 		if b == nil {
-			return rejected
+			req.Body = nil
+			return s.unserved(req, rejected)
 		}
 		defer b.release()
 		if resp, ok := s.recheckKey(ctx, req); !ok {

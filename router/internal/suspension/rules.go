@@ -19,8 +19,9 @@ const (
 // exceptions lists the routes that verdictOf doesn't decide by its general rule.
 var exceptions = map[string]verdict{
 	// A tenant can see why requests fail.
-	"GET /session":      allow,
-	"GET /session/plan": allow,
+	"GET /session":        allow,
+	"GET /session/plan":   allow,
+	"GET /rejected-sends": allow,
 
 	// A tenant can stop messages, and take the number away.
 	"DELETE /outbox":       allow,

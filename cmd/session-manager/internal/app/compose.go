@@ -33,6 +33,7 @@ import (
 func (a *app) join(ctx context.Context) (err error) {
 	o := a.opts
 	a.peerAuth.SetNodes(otherNodes(a.view))
+	a.store.Rejected.DeriveKeys = a.peerAuth.DeriveKeys
 	err = o.retryStartup(ctx, func() (err error) {
 		a.gossip, err = gossip.Start(gossip.Config{
 			Name: o.Name, Bind: o.GossipListen, Advertise: o.GossipAdvertise, Secrets: a.gossipSecrets(), Seeds: a.seeds,
