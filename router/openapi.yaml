@@ -9281,7 +9281,7 @@ components:
         to_last_digits:
           type: [string, "null"]
           description: The recipient's last four digits. `null` if the address was invalid, or a limit rejected the request unread.
-        code: {type: string, description: "The error code. After `SEND_OUTCOME_UNKNOWN`, the message may have arrived."}
+        code: {type: string, description: "The error code. After `OUTCOME_UNKNOWN`, the message may have arrived."}
         route: {type: string, description: "The method and the route, such as `POST /send`."}
         sent_by: {type: [string, "null"], description: The name of the API key.}
         request_id: {type: string, description: "The last request's `X-Request-Id`. It is empty for a message from Chatwoot."}
