@@ -52,9 +52,9 @@ func TestAccessLogHasTheRequestAtEachNodeAndNoPersonalData(t *testing.T) {
 	first.expect(t, loggedSend+"200 duration_ms source=caller")
 	second.expect(t, loggedSend+"200 duration_ms source=node")
 	fetch(t, "GET", url+"/contacts/5491100000002", "", "X-Request-Id: r2")
-	first.expect(t, "request_id=r2 method=GET route=/contacts/{number} cliente=0 status=400 duration_ms source=caller")
+	first.expect(t, "request_id=r2 method=GET route=/contacts/{number} cliente=0 status=400 duration_ms source=caller code=MISSING_HEADER")
 	fetch(t, "PUT", url+"/nothing/5491100000002", "", "X-Request-Id: r3")
-	first.expect(t, `request_id=r3 method=PUT route="" cliente=0 status=404 duration_ms source=caller`)
+	first.expect(t, `request_id=r3 method=PUT route="" cliente=0 status=404 duration_ms source=caller code=NOT_FOUND`)
 }
 
 func TestSendsAreLoggedWithoutTheAccessLog(t *testing.T) {
@@ -63,8 +63,8 @@ func TestSendsAreLoggedWithoutTheAccessLog(t *testing.T) {
 	fetch(t, "GET", url+"/nothing", "")
 	fetch(t, "POST", url+"/send", body, cliente)
 	fetch(t, "POST", url+"/send", `{}`, cliente, "X-Request-Id: r1")
-	first.expect(t, loggedSend+"400 duration_ms source=caller")
-	second.expect(t, loggedSend+"400 duration_ms source=node")
+	first.expect(t, loggedSend+"400 duration_ms source=caller code=INVALID_REQUEST")
+	second.expect(t, loggedSend+"400 duration_ms source=node code=INVALID_REQUEST")
 
 	url, first, _ = loggedPair(t, false, slog.LevelDebug)
 	fetch(t, "POST", url+"/send", body, cliente, "X-Request-Id: r1")

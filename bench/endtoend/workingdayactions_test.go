@@ -142,6 +142,7 @@ func (d *workingDay) sendDirectly(c *customer, fields object) {
 	body := textTo(c.number, text, fields)
 	response := d.post(d.node, "/send", d.marshal(body), "Idempotency-Key", key, "Prefer", "wait=20")
 	if code := d.reach(c); !d.wantOutcome(response, code) {
+		d.waitBody(d.c, "/rejected-sends?limit=1&to="+c.number, code)
 		return
 	}
 

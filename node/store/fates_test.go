@@ -112,7 +112,7 @@ func tablesWith(t *testing.T, s *store.Store, traces ...string) map[string]bool 
 func onFilledAccount(t *testing.T, test func(t *testing.T, s *store.Store, a *store.Account)) {
 	t.Parallel()
 	storetest.OnBoth(t, func(t *testing.T, url string) {
-		s := storetest.Open(t, url, "n1")
+		s := openWithHashKeys(t, url, []byte("key"))
 		storetest.Must(t, s.Webhooks.PutWebhook(storetest.Context(t), account.Webhook{ID: "wh_1", Enabled: true}, account.StartPoint{}))
 		a, device, hold := storetest.PairedAccount(t, s, 5, 10, firstNumber)
 		storePeople(t, s, a, device, hold)
@@ -144,6 +144,8 @@ func storeMoreAboutEva(t *testing.T, s *store.Store, a *store.Account, device *w
 	call := storetest.MessageIn(eva, "CALL").With("lid", eva).With("missed", true)
 	call.Name = account.EventCallEnded
 	storetest.Must(t, a.Inbox.PutIncoming(ctx, call.Incoming()))
+	rejectSend(s, 5, eva, "for "+eva)
+	waitRejectedSend(t, s)
 	putOptOut(t, a, evaByPhone, account.OptOutByAPI)
 	bridge := account.Webhook{ID: "wh_bridge", Cliente: 5, Format: account.FormatChatwoot}
 	storetest.Must(t, errors.Join(

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -83,16 +82,18 @@ func (r Recorder) record(req *call.Request, id account.SendIdentity, resp *call.
 
 // identify hashes a request without parsing it, because accepted sends pay for this too.
 func identify(req *call.Request) (id account.SendIdentity) {
-	h := sha256.New()
-	fmt.Fprintln(h, req.Action.Route, req.Arg("id"), req.Arg("chat"))
-	h.Write(req.Body)
+	body := sha256.Sum256(req.Body)
+	all := append(make([]byte, 0, 256), body[:]...)
+	for _, part := range [...]string{req.Action.Route, req.Arg("id"), req.Arg("chat")} {
+		all = append(append(all, part...), 0)
+	}
 	if req.File != nil {
-		h.Write(req.File.SHA256[:])
+		all = append(all, req.File.SHA256[:]...)
 	}
 	if len(req.Body) == 0 { // only the key tells unread requests apart
-		fmt.Fprint(h, req.Key)
+		all = append(all, req.Key...)
 	}
-	h.Sum(id.Request[:0])
+	id.Request = sha256.Sum256(all)
 
 	id.Key = id.Request
 	if req.Key != "" {

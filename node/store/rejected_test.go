@@ -1,0 +1,75 @@
+package store_test
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"testing"
+
+	"session-manager/node/account"
+	"session-manager/node/address"
+	"session-manager/node/lib/testwait"
+	"session-manager/node/ownership"
+	"session-manager/node/store"
+	"session-manager/node/store/storetest"
+)
+
+func rejectSend(s *store.Store, c ownership.Cliente, to, requestID string) {
+	sum := sha256.Sum256([]byte(requestID))
+	s.Rejected.Reject(c, account.SendIdentity{Request: sum, Key: sum}, account.RejectedSend{Recipient: to, RequestID: requestID})
+}
+
+func waitRejectedSend(t *testing.T, s *store.Store) {
+	t.Helper()
+	testwait.Eventually(t, "the entry", func() bool { list, _ := s.Rejected.List(t.Context(), 5, nil); return len(list) == 1 })
+}
+
+func openWithHashKeys(t *testing.T, url string, keys ...[]byte) *store.Store {
+	s := storetest.Open(t, url, "n1")
+	s.Rejected.DeriveKeys = func(string) [][]byte { return keys }
+	return s
+}
+
+func TestRejectedSendsAreBounded(t *testing.T) {
+	t.Parallel()
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := openWithHashKeys(t, url, []byte("key"))
+		storetest.Acquire(t, s, 5, 10)
+		rejectSend(s, 6, storetest.Ana, "for no account")
+		for i := range 100_000 {
+			rejectSend(s, 5, storetest.Ana, fmt.Sprint(i))
+		}
+
+		testwait.Eventually(t, "the last entry", func() bool {
+			rejectSend(s, 5, storetest.Bea, "last")
+			list, _ := s.Rejected.List(t.Context(), 5, address.Of(storetest.Bea))
+			return len(list) == 1
+		})
+		got := storetest.Column(t, s, "SELECT cliente || ': ' || COUNT(*) FROM rejected_sends GROUP BY cliente")
+		if !slices.Equal(got, []string{"5: 1000"}) {
+			t.Errorf("got the rows %q, want 1000 of account 5", got)
+		}
+
+		storetest.Exec(t, s, "DELETE FROM clientes WHERE cliente = 5")
+		if left := storetest.Column(t, s, "SELECT code FROM rejected_sends"); len(left) > 0 {
+			t.Errorf("%d rows have outlasted their account", len(left))
+		}
+	})
+}
+
+func TestRejectedSendsAreFoundOnlyWithTheirKey(t *testing.T) {
+	t.Parallel()
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := openWithHashKeys(t, url, []byte("old"))
+		storetest.Acquire(t, s, 5, 10)
+		rejectSend(s, 5, storetest.Ana, "first")
+		waitRejectedSend(t, s)
+
+		for want, keys := range [][][]byte{{[]byte("new")}, {[]byte("new"), []byte("old")}} {
+			list, err := openWithHashKeys(t, url, keys...).Rejected.List(t.Context(), 5, address.Of(storetest.Ana))
+			if err != nil || len(list) != want {
+				t.Errorf("with the keys %q: got %v, %v, want %d entries", keys, list, err, want)
+			}
+		}
+	})
+}
