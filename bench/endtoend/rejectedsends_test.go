@@ -1,7 +1,6 @@
 package endtoend_test
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
@@ -42,10 +41,8 @@ func TestRejectedSendsAreListedUntilErased(t *testing.T) {
 		nodes := f.Nodes()
 		send := func(via int, path string, body object, wantOK bool) {
 			t.Helper()
-			text, _ := json.Marshal(body)
-			status, response, err := f.doBody(nodes[via%len(nodes)], "POST", path, f.c, string(text))
-			if err != nil || (status == http.StatusOK) != wantOK {
-				t.Fatalf("%s %s: got %d %s, %v", path, text, status, response, err)
+			if got := f.post(nodes[via%len(nodes)], path, f.marshal(body)); (got.status == http.StatusOK) != wantOK {
+				t.Fatalf("%s %v: got %d %s", path, body, got.status, got.body)
 			}
 		}
 		ben := f.addPhone("Ben")
@@ -69,6 +66,6 @@ func TestRejectedSendsAreListedUntilErased(t *testing.T) {
 
 		f.mustCommand(f.node, "POST", "/session/stop", f.c, http.StatusOK)
 		send(1, "/send", textTo(ben, "hello"), false)
-		f.waitRejected("", "SESSION_NOT_READY 1", "INVALID_REQUEST 1")
+		f.waitRejected("", "SESSION_STOPPED 1", "INVALID_REQUEST 1")
 	})
 }
