@@ -4551,6 +4551,7 @@ paths:
           description: The `message_id` that `POST /send` returned.
           required: true
           schema: {type: string, minLength: 1}
+        - {name: times, in: query, description: Add the time of each state., schema: {type: boolean}}
       responses:
         "200":
           description: The delivery status.
@@ -5556,6 +5557,7 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/WebhookID"}
         - {$ref: "#/components/parameters/AccountOrAllHeader"}
+        - {name: event_id, in: query, description: Queue only this dead letter., schema: {type: string, minLength: 1}}
       responses:
         "200":
           description: The number of events queued.
@@ -5644,6 +5646,32 @@ paths:
           description: The attempts.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/WebhookAttemptList"}, example: {attempts: []}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
+  /chats/{chat}/deliveries:
+    get:
+      operationId: listChatDeliveries
+      tags: [webhooks]
+      summary: List a chat's webhook deliveries
+      description: |-
+        Returns the deliveries of the chat's latest 1,000 messages that are `retrying` or `dead`. With `message_id`, it returns that
+        message's state at every webhook instead. Only a key for all accounts sees the webhooks for all accounts.
+
+        Required scopes: `read` and `webhooks`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {name: chat, in: path, required: true, description: A phone number or a JID., schema: {$ref: "#/components/schemas/ChatAddress"}}
+        - {name: message_id, in: query, description: The ID of a message in the chat., schema: {type: string, minLength: 1}}
+      responses:
+        "200":
+          description: The deliveries.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/ChatDeliveryList"}, example: {deliveries: []}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -8741,6 +8769,40 @@ components:
           description: The account of requests without `X-Cliente-Id`, if the key has several accounts and a default.
         secret_ends: {type: string, format: date-time, description: "When the request's secret ends, if a rotation has replaced it."}
         emulator: {type: boolean, description: "Present and `true` if the node runs with `--emulator` or `--emulator-console`."}
+        transcriber: {type: boolean, description: Present and `true` if the node has a transcription provider.}
+    ChatDeliveryList:
+      type: object
+      required: [deliveries]
+      properties:
+        deliveries: {type: array, items: {$ref: "#/components/schemas/ChatDelivery"}}
+    ChatDelivery:
+      type: object
+      description: The state of a message's event at one webhook. Its edits, reactions and receipts are other events.
+      required: [message_id, webhook_id, url, all_accounts, active, state]
+      properties:
+        message_id: {type: string}
+        webhook_id: {type: string}
+        url: {type: string, description: The webhook's current URL.}
+        all_accounts: {type: boolean, description: Whether the webhook is one for all accounts.}
+        active: {type: boolean, description: "`false` while the webhook is paused, disabled or suspended."}
+        state:
+          type: string
+          description: >-
+            `done` means that the endpoint accepted the event, unless the webhook's settings skipped it at that time. `excluded` means
+            that its current settings skip the event. `unknown` means that the webhook is newer than the event, or is damaged.
+          enum: [waiting, retrying, dead, done, excluded, unknown]
+        event_id: {type: string, description: Present at least in the states `retrying` and `dead`. The messages of a burst share it.}
+        tries: {type: integer, description: "The number of failed requests, if any are recorded."}
+        reason: {type: string, description: "Why the last request failed, for this event or for one that it waits for."}
+    DeadLetterSubject:
+      type: object
+      description: What the event is about. Present if it belongs to a chat and the key has the scope `read`.
+      required: [chat]
+      properties:
+        chat: {type: string, description: The chat's JID.}
+        phone: {type: string, description: The person's number.}
+        name: {type: string, description: The sender's profile name.}
+        message_id: {type: string, description: "The message that the event contains or refers to, or the first one of a burst."}
     DeadLetter:
       type: object
       description: An event that couldn't be delivered and is no longer retried.
@@ -8749,6 +8811,8 @@ components:
         event_id: {type: string}
         cliente_id: {$ref: "#/components/schemas/AccountID", description: The account's ID.}
         sequence: {type: integer}
+        event: {type: string, description: The event's type.}
+        subject: {$ref: "#/components/schemas/DeadLetterSubject", description: What the event is about.}
         state: {type: string, const: dead}
         tries: {type: integer, description: The number of delivery attempts.}
         status: {type: [integer, "null"], description: "The endpoint's last HTTP status, or `null` if it didn't respond."}
@@ -10081,6 +10145,10 @@ components:
           enum: [pending, sent, delivered, read, played, failed, unknown]
         at: {type: [string, "null"], format: date-time, description: When the message reached this state.}
         error: {$ref: "#/components/schemas/MessageRejection", description: Present only in the state `failed`.}
+        times:
+          type: object
+          description: With `times=true`, when the message reached each state. A state that WhatsApp didn't report is missing.
+          additionalProperties: {type: string, format: date-time}
     SendTextRequest:
       type: object
       description: A text message. If the body has a `cliente_id`, it must match the account of the request.

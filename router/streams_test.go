@@ -100,6 +100,10 @@ func (f *fakeEvents) DeliveryState(_ context.Context, _ ownership.Cliente, id st
 	return ack, time.Unix(1, 0), ok, nil
 }
 
+func (*fakeEvents) DeliveryTimes(context.Context, ownership.Cliente, string) (map[account.Ack]time.Time, error) {
+	return nil, nil
+}
+
 // openStream is the client's end of an event stream.
 type openStream struct {
 	t     *testing.T

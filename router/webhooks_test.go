@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/events/webhook"
 	"session-manager/node/ownership"
 	"session-manager/router/admin"
 )
@@ -81,7 +82,15 @@ func (s *fakeWebhooks) Test(ctx context.Context, c ownership.Cliente, id, _ stri
 	return &account.WebhookAttempt{Status: 500, Reason: "the endpoint returned 500", Response: response}, err
 }
 
-func (s *fakeWebhooks) Redrive(ctx context.Context, c ownership.Cliente, id string) (int, error) {
+func (*fakeWebhooks) Trace(context.Context, ownership.Cliente, bool, account.Event) ([]webhook.Trace, error) {
+	return nil, nil
+}
+
+func (*fakeWebhooks) Failures(context.Context, ownership.Cliente, bool, []int64) ([]webhook.Trace, error) {
+	return nil, nil
+}
+
+func (s *fakeWebhooks) Redrive(ctx context.Context, c ownership.Cliente, id, _ string) (int, error) {
 	_, err := s.Get(ctx, c, id)
 	return 3, err
 }

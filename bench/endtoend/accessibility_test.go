@@ -100,6 +100,9 @@ var accessibleViews = []accessibleView{
 	{name: "a conversation", fragment: "#/accounts/51/inbox", visible: "#chats a", prepare: prepareChat, act: func(b browser) {
 		b.run(chromedp.Click("#chats a"), chromedp.Click("#messages .inbox-reply"), chromedp.WaitVisible("#composer .inbox-quote"))
 	}},
+	{name: "message details", fragment: "#/accounts/51/inbox", visible: "#chats a", prepare: prepareChat, act: func(b browser) {
+		b.run(chromedp.Click("#chats a"), chromedp.Click("#messages .inbox-details"), chromedp.WaitVisible("dialog section p"))
+	}},
 	{name: "search results", fragment: "#/accounts/51/inbox", visible: "#chats a", prepare: prepareChat, act: func(b browser) {
 		b.run(chromedp.SendKeys("#inbox-search", "order"), chromedp.WaitVisible("#chats mark"))
 	}},

@@ -149,7 +149,7 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 		ID string `json:"message_id"`
 	}
 	must(200, "POST", "/send", c, map[string]string{"to": "+54 9 11 2222 " + f.ana[9:], "message": "hola"}, &sent)
-	must(200, "GET", "/sends/"+sent.ID, c, nil, nil)
+	must(200, "GET", "/sends/"+sent.ID+"?times=true", c, nil, nil)
 	must(200, "GET", "/chats", c, nil, nil)
 	must(200, "GET", "/chats?q=ana&unread=true", c, nil, nil)
 	must(200, "GET", "/messages/"+sent.ID+"?chat="+f.ana, c, nil, nil)
@@ -191,6 +191,8 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	must(200, "PATCH", hookPath, c, map[string]any{"enabled": true}, nil)
 	must(200, "GET", hookPath+"/attempts", c, nil, nil)
 	must(200, "GET", hookPath+"/deliveries", c, nil, nil)
+	must(200, "POST", "/send", c, object{"to": f.ana, "message": "hola"}, &sent)
+	must(200, "GET", "/chats/"+f.ana+"/deliveries?message_id="+sent.ID, c, nil, nil)
 	for _, what := range []string{"/test", "/rotate-secret", "/redrive", "/pause"} {
 		must(200, "POST", hookPath+what, c, nil, nil)
 	}

@@ -14,6 +14,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/address"
 	"session-manager/node/codes"
+	"session-manager/node/events/chats"
 	"session-manager/node/lib/fair"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
@@ -30,7 +31,7 @@ type Config struct {
 	Placement Placement
 	Stores    func() Stores
 	Webhooks  func() (Webhooks, Deliveries)
-	Events    func() EventLog
+	Events    func() chats.Log
 	Forward   func(*call.Request) call.Response // gets a request to its account's owner
 	Keys      *keys.File                        // API keys of the public port; nil if none are required
 	// Chat returns the JIDs that a phone number or JID may refer to, most likely first.
@@ -42,6 +43,7 @@ type Config struct {
 	MaxAuditWrites int           // limit on concurrent audit writes, for operators and again for all other callers
 	StoreTimeout   time.Duration // timeout for a call to the store
 	IsEmulated     bool          // the node has the routes of package emulated
+	HasTranscriber bool          // the node has a transcription provider
 	Log            *slog.Logger
 }
 

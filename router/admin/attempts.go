@@ -16,12 +16,6 @@ import (
 	"session-manager/router/keys"
 )
 
-// EventLog reads stored events.
-type EventLog interface {
-	// EventsAt returns the events with these sequence numbers that still exist.
-	EventsAt(ctx context.Context, c ownership.Cliente, sequences []int64) ([]account.Event, error)
-}
-
 // These arguments tell the owner what the caller's key allows, because the Grant isn't forwarded. The receiving node always replaces them.
 const (
 	allAccountsArg = "key_covers_all"

@@ -220,9 +220,11 @@ func (h *Handler) OwnKey(_ context.Context, req *call.Request) call.Response {
 		Expires  *string  `json:"expires_at"`
 		Emulator bool     `json:"emulator,omitempty"`
 
-		Default    ownership.Cliente `json:"default_cliente_id,omitempty"`
-		SecretEnds string            `json:"secret_ends,omitempty"`
+		Default     ownership.Cliente `json:"default_cliente_id,omitempty"`
+		SecretEnds  string            `json:"secret_ends,omitempty"`
+		Transcriber bool              `json:"transcriber,omitempty"`
 	}{Clientes: "*", Scopes: (keys.TenantScopes | keys.Operator | keys.Metrics).String(), Emulator: h.cfg.IsEmulated}
+	body.Transcriber = h.cfg.HasTranscriber
 	if g := req.Grant; g != nil {
 		body.Name, body.Clientes, body.Scopes, body.Chats = &g.Name, g.FormatClientes(), g.Scopes.String(), g.Chats
 		body.Default = g.Default

@@ -31,7 +31,7 @@ func (h *Handler) sendRoutes() []call.Action {
 			Flags: call.Contract | call.HasBody | call.Slow | call.Idempotent | call.AcceptsFile | call.AcceptsAlbum | call.Replays |
 				call.TakesCountry,
 			Query: "default_country", Owner: h.Send},
-		{Name: "sends", Route: "GET /sends/{id}", Scope: keys.Read, Local: h.Sent},
+		{Name: "sends", Route: "GET /sends/{id}", Scope: keys.Read, Query: "times", Local: h.Sent},
 	}
 }
 

@@ -17,6 +17,8 @@ import (
 type Sends interface {
 	// DeliveryState returns a message's delivery state and when it was reached. ok is false if the message is not in the log.
 	DeliveryState(ctx context.Context, c ownership.Cliente, messageID string) (ack account.Ack, at time.Time, ok bool, err error)
+	// DeliveryTimes returns when a message reached each state that is in the log.
+	DeliveryTimes(ctx context.Context, c ownership.Cliente, messageID string) (map[account.Ack]time.Time, error)
 }
 
 // sentStates are the API's names for delivery states.
@@ -31,10 +33,19 @@ func (h *Handler) Sent(ctx context.Context, req *call.Request) call.Response {
 	if log == nil {
 		return rest.RejectError(h.Log, req, rest.ErrStarting)
 	}
+	wantsTimes, err := rest.BoolArg(req, "times")
+	if err != nil {
+		return rest.RejectError(h.Log, req, err)
+	}
+
 	id := req.Arg("id")
 	ack, at, known, err := log.DeliveryState(ctx, req.Cliente, id)
 	if known && err == nil && req.Chats != nil {
 		known, err = h.isSentToAllowedChat(ctx, req, id)
+	}
+	var times map[account.Ack]time.Time
+	if known && err == nil && wantsTimes {
+		times, err = log.DeliveryTimes(ctx, req.Cliente, id)
 	}
 	var rejection *account.Rejection
 	if known && err == nil && ack == account.AckError {
@@ -50,7 +61,11 @@ func (h *Handler) Sent(ctx context.Context, req *call.Request) call.Response {
 		At        *string `json:"at"` // when the state was reached; null if unknown
 
 		Error *account.Rejection `json:"error,omitempty"`
-	}{MessageID: id, State: "unknown", Error: rejection}
+		Times map[string]string  `json:"times,omitempty"`
+	}{MessageID: id, State: "unknown", Error: rejection, Times: make(map[string]string)}
+	for level, at := range times {
+		body.Times[sentStates[level]] = rest.Time(at)
+	}
 	if known {
 		body.State, body.At = sentStates[ack], new(rest.Time(at))
 	}

@@ -221,7 +221,7 @@ func TestRejectedBurstHoldsItsChatForThreeAttemptsAndCanBeRedriven(t *testing.T)
 		synctest.Wait()
 		n.setHandler(nil)
 		before := len(n.received())
-		if count, err := n.service.Redrive(t.Context(), 51, n.letters[0].Webhook); count != 1 || err != nil {
+		if count, err := n.service.Redrive(t.Context(), 51, n.letters[0].Webhook, ""); count != 1 || err != nil {
 			t.Fatalf("redrove %d: %v", count, err)
 		}
 		time.Sleep(time.Minute)

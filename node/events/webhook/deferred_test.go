@@ -69,7 +69,7 @@ func TestBadEventBecomesDeadLetter(t *testing.T) {
 
 				c.setHandler(nil) // the receiver has been fixed
 				calls := len(c.sequences(hubURL, 51))
-				if redriven, err := n.service.Redrive(t.Context(), 51, w.ID); err != nil || redriven != 1 {
+				if redriven, err := n.service.Redrive(t.Context(), 51, w.ID, ""); err != nil || redriven != 1 {
 					t.Fatal(redriven, err)
 				}
 				time.Sleep(2 * time.Second)

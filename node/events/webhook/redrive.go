@@ -40,14 +40,23 @@ type redrive struct {
 
 // Redrive schedules the dead letters of a webhook for redelivery by the owners of their accounts. It returns how many
 // were queued within redriveWait. If there are more, this node continues in the background. If the node dies, the next
-// call queues the rest.
-func (s *Service) Redrive(ctx context.Context, c ownership.Cliente, id string) (int, error) {
+// call queues the rest. If eventID isn't empty, only that event is queued.
+func (s *Service) Redrive(ctx context.Context, c ownership.Cliente, id, eventID string) (int, error) {
 	if w, err := s.find(ctx, c, id); err != nil {
 		return 0, err
 	} else if w.Damaged {
 		return 0, account.ErrDamagedWebhook
 	}
 	r := &redrive{Service: s, cliente: c, webhook: id, done: make(chan struct{})}
+	if eventID != "" {
+		number, err := s.TraceStore.NumberOf(ctx, id, eventID)
+		if err != nil || number == 0 {
+			return 0, err
+		}
+		r.after = number - 1
+		r.upTo = number
+	}
+
 	if !s.Dispatcher.spawn(r.run) {
 		return 0, context.Canceled
 	}

@@ -26,7 +26,7 @@ func startRedriven(t *testing.T, c *cluster, n int, handler func(*call, context.
 		t.Fatalf("%d dead letters", len(c.letters))
 	}
 	c.setHandler(handler)
-	if _, err := node.service.Redrive(t.Context(), 51, w.ID); err != nil {
+	if _, err := node.service.Redrive(t.Context(), 51, w.ID, ""); err != nil {
 		t.Fatal(err)
 	}
 	return node, w
@@ -124,7 +124,7 @@ func TestRedriveSurvivesStoreFailures(t *testing.T) {
 			c.letters = append(c.letters, account.Delivery{Number: i + 1, Webhook: w.ID, Cliente: 99, Events: []int64{i + 1}, State: "dead"})
 		}
 		n.service.DeadLetterStore = &flakyStore{fakeStore: c.fakeStore}
-		got, err := n.service.Redrive(t.Context(), 51, w.ID)
+		got, err := n.service.Redrive(t.Context(), 51, w.ID, "")
 		if err != nil || got == 0 || got == all {
 			t.Errorf("Redrive = %d, %v, want a partial count", got, err)
 		}
@@ -144,7 +144,7 @@ func TestRedriveFails(t *testing.T) {
 		n, w := startRedriven(t, c, 1, nil)
 		defer n.stop()
 		n.service.DeadLetterStore = &flakyStore{fakeStore: c.fakeStore, calls: 2}
-		if got, err := n.service.Redrive(t.Context(), 51, w.ID); err == nil || got != 0 {
+		if got, err := n.service.Redrive(t.Context(), 51, w.ID, ""); err == nil || got != 0 {
 			t.Errorf("Redrive = %d, %v, want 0 and an error", got, err)
 		}
 	})
@@ -170,7 +170,7 @@ func TestRedriveDeliversAllBatches(t *testing.T) {
 		}
 		c.setHandler(nil)
 		before := len(c.received())
-		if got, err := n.service.Redrive(t.Context(), 0, w.ID); err != nil || got != 1200 {
+		if got, err := n.service.Redrive(t.Context(), 0, w.ID, ""); err != nil || got != 1200 {
 			t.Fatal(got, err)
 		}
 		time.Sleep(time.Minute)
@@ -204,7 +204,7 @@ func TestRedriveWaitsForNoOtherWebhook(t *testing.T) {
 			return 502, nil
 		})
 		for _, w := range []account.Webhook{down, up} {
-			if _, err := n.service.Redrive(t.Context(), 51, w.ID); err != nil {
+			if _, err := n.service.Redrive(t.Context(), 51, w.ID, ""); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -245,7 +245,7 @@ func TestRedriveDuringAFlood(t *testing.T) {
 		c.number = batches * redriveBatch
 		store := &floodedStore{fakeStore: c.fakeStore}
 		n.service.DeadLetterStore = store
-		if _, err := n.service.Redrive(t.Context(), 51, w.ID); err != nil {
+		if _, err := n.service.Redrive(t.Context(), 51, w.ID, ""); err != nil {
 			t.Fatal(err)
 		}
 		if now, err := c.fakeStore.Webhook(t.Context(), w.ID); err != nil || now.RedrivenAt.Equal(w.RedrivenAt) {

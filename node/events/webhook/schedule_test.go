@@ -297,7 +297,7 @@ func TestRedriveStartsANewSchedule(t *testing.T) {
 		time.Sleep(time.Hour)
 		synctest.Wait()
 		c.calls = nil
-		if redriven, err := n.service.Redrive(t.Context(), 51, w.ID); redriven != 1 || err != nil {
+		if redriven, err := n.service.Redrive(t.Context(), 51, w.ID, ""); redriven != 1 || err != nil {
 			t.Fatal(redriven, err)
 		}
 		time.Sleep(time.Hour)

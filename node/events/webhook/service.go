@@ -17,6 +17,7 @@ import (
 type Service struct {
 	Registry        *Registry
 	DeadLetterStore DeadLetterStore
+	TraceStore      TraceStore
 	Dispatcher      *Dispatcher
 	Guard           netguard.Guard
 }

@@ -32,7 +32,7 @@ func TestRedriveAndDeleteDoNotCountBacklog(t *testing.T) {
 		Deliveries: s, Registry: registry, Transport: NewTransport(netguard.New(true), 8), Metrics: prometheus.NewRegistry(), Log: log,
 	})
 	d := &Service{Registry: registry, DeadLetterStore: s, Dispatcher: dispatcher}
-	if _, err := d.Redrive(t.Context(), 51, "wh_1"); err != nil {
+	if _, err := d.Redrive(t.Context(), 51, "wh_1", ""); err != nil {
 		t.Errorf("redrive: %v", err)
 	}
 	if err := d.Delete(t.Context(), 51, "wh_1"); err != nil {
@@ -97,7 +97,7 @@ func TestDamagedWebhookCanOnlyBeDeleted(t *testing.T) {
 
 		_, changeErr := n.service.Change(t.Context(), 51, w.ID, func(*account.Webhook) {})
 		_, testErr := n.service.Test(t.Context(), 51, w.ID, "")
-		_, redriveErr := n.service.Redrive(t.Context(), 51, w.ID)
+		_, redriveErr := n.service.Redrive(t.Context(), 51, w.ID, "")
 		for name, err := range map[string]error{"change": changeErr, "test": testErr, "redrive": redriveErr} {
 			if !errors.Is(err, account.ErrDamagedWebhook) {
 				t.Errorf("%s: got %v, want ErrDamagedWebhook", name, err)

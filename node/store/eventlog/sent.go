@@ -61,6 +61,17 @@ func (s *Sends) StoredSend(ctx context.Context, key string) (account.Send, bool,
 // WhatsApp has accepted the message. ok is false if the message isn't in the account's log.
 func (s *Store) DeliveryState(ctx context.Context, c ownership.Cliente, messageID string) (ack account.Ack, at time.Time, ok bool,
 	err error) {
+	times, err := s.DeliveryTimes(ctx, c, messageID)
+	for level := range times {
+		if ackRank(level) > ackRank(ack) {
+			ack = level
+		}
+	}
+	return ack, times[ack], len(times) > 0, err
+}
+
+// DeliveryTimes returns when a sent message reached each level that the account's log has.
+func (s *Store) DeliveryTimes(ctx context.Context, c ownership.Cliente, messageID string) (map[account.Ack]time.Time, error) {
 	type step struct {
 		ack account.Ack
 		at  time.Time
@@ -80,12 +91,12 @@ func (s *Store) DeliveryState(ctx context.Context, c ownership.Cliente, messageI
 		n, err := strconv.ParseInt(text, 10, 8)
 		return step{account.Ack(n), database.FromMicros(at)}, err
 	}).NewRowIter(rows, err).AsList()
+
+	times := make(map[account.Ack]time.Time, len(steps))
 	for _, s := range steps {
-		if !ok || ackRank(s.ack) > ackRank(ack) {
-			ack, at, ok = s.ack, s.at, true
-		}
+		times[s.ack] = s.at
 	}
-	return ack, at, ok, s.db.WrapError(err)
+	return times, s.db.WrapError(err)
 }
 
 // ackRank orders acks by when they can occur. A rejected message was pending before, and may be accepted on a retry.

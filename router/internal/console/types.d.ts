@@ -15,6 +15,8 @@ interface Me {
   isChatLimited: boolean;
   /** Whether the node runs with --emulator or --emulator-console, so that the console can play the phones. */
   isEmulated: boolean;
+  /** Whether the node has a transcription provider. */
+  hasTranscriber: boolean;
   /** Reports whether the key has a scope. */
   may(scope: string): boolean;
 }

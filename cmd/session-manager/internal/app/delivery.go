@@ -124,7 +124,9 @@ func (a *app) buildWebhooks() {
 		BotPauses: a.store.BotPauses, Messages: messages, Bridge: a.bridge, Suspended: a.identity.isSuspended, Metrics: a.registry, Log: o.Log,
 		Files: webhookFiles{bridgedAccounts{messages, a}}, Node: o.nameInFailures(),
 	})
-	a.webhooks = &webhook.Service{Registry: registry, DeadLetterStore: a.store.Deliveries, Dispatcher: a.dispatcher, Guard: guard}
+	a.webhooks = &webhook.Service{
+		Registry: registry, DeadLetterStore: a.store.Deliveries, TraceStore: a.store.Deliveries, Dispatcher: a.dispatcher, Guard: guard,
+	}
 }
 
 // fences wraps the store's fences. Erasing an account also deletes its webhooks, and other nodes must be notified of

@@ -14,7 +14,7 @@ import {Transcript} from "./transcript.js";
 /** @param {Props} props */
 export function Attachment(props) {
   const isVoice = presentation(props.message, props.media) === "audio" && safeType(props.media) === "audio/ogg";
-  return html`<${Content} ...${props} />${isVoice && html`<${Transcript} ...${props} />`}`;
+  return html`<${Content} ...${props} />${isVoice && props.client.hasTranscriber && html`<${Transcript} ...${props} />`}`;
 }
 
 /** @param {Props} props */

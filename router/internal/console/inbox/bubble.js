@@ -20,6 +20,8 @@ import {textBelowCards, withCurrentCards} from "./timeline.js";
  * @property {(jid: string) => string} nameOf
  * @property {(address: string) => string} linkTo
  * @property {(id: string) => void} goTo
+ * @property {(id: string) => void} showDetails
+ * @property {import("#api").ChatDelivery[]} failures The deliveries to webhooks that are being retried or have failed for good.
  * @property {((message: Message) => void) | null} reply
  * @property {((message: Message) => void) | null} revoke
  */
@@ -37,6 +39,13 @@ const marks = [
 const origins = {
   phone: t("Phone|origin"), person: t("Agent|origin"), api: t("API|origin"), outbox: t("Outbox|origin"), automatic: t("Automatic|origin"),
 };
+
+/** originOf says who or what has sent the account's own message. @param {Message} m */
+export const originOf = m => m.auto_reply ? t("Automatic reply") : m.origin && (origins[m.origin] ?? m.origin);
+
+/** @param {{onClick: () => void}} props */
+export const DetailsButton = ({onClick}) =>
+  html`<${Button} kind="ghost" small icon="info" class="inbox-details" label=${t("Message details")} onClick=${onClick} />`;
 
 /** DeliveryMark shows how far the account's own message has come. @param {{message: Message}} props */
 export function DeliveryMark({message: {from_me, revoked, ack}}) {
@@ -69,24 +78,36 @@ export function Bubble(props) {
         </p>
         <${Content} ...${props} message=${withCurrentCards(m)} />
         <p class="inbox-meta">
-          ${m.origin && html`<span class="inbox-origin">${m.auto_reply ? t("Automatic reply") : origins[m.origin] ?? m.origin} ·</span>`}
+          ${m.origin && html`<span class="inbox-origin">${originOf(m)} ·</span>`}
           ${m.sent_by && html`<span class="inbox-key truncate" title=${m.sent_by}>${m.sent_by}</span> ·`}
           ${m.edited && !m.revoked && html`<span title=${formatExact(m.edited.timestamp)}>${t("Edited")}</span>`}
           ${m.disappears_at && !m.revoked && html`<span title=${formatExact(m.disappears_at)}>${t("Disappearing")}</span>`}
           <time datetime=${m.timestamp} title=${formatExact(m.timestamp)}>${formatClock(m.timestamp)}</time>
           <${DeliveryMark} message=${m} />
+          ${!missedCall(m) && html`<${DetailsButton} onClick=${() => context.showDetails(m.id)} />`}
         </p>
       </div>
       ${failed && html`<small class="text-bad" title=${m.error?.message}>
         ${t("Not delivered")}. ${causeOf(m.error ?? {code: "SEND_REFUSED"})}
       </small>`}
       ${!m.revoked && m.reactions.length > 0 && html`<${Reactions} reactions=${m.reactions} nameOf=${context.nameOf} />`}
+      <${WebhookFailure} ...${props} />
     </div>
     ${context.reply && canQuote && html`<${Button} kind="ghost" small icon="reply" class="inbox-reply" label=${t("Reply")}
       onClick=${() => context.reply?.(m)} />`}
     ${context.revoke && canRevoke && html`<${Button} kind="ghost" small icon="trash" class="inbox-delete" label=${t("Delete for everyone")}
       onClick=${() => context.revoke?.(m)} />`}
   </li>`;
+}
+
+/** @param {Parameters<typeof Bubble>[0]} props */
+function WebhookFailure({message: {id}, context}) {
+  const states = context.failures.filter(d => d.message_id === id).map(d => d.state);
+  const isDead = states.includes("dead");
+  return states.length > 0 && html`<button type="button" class="inbox-failure ${isDead ? "dead" : ""}"
+    onClick=${() => context.showDetails(id)}>
+    <${Icon} name="alert" />${isDead ? t("A webhook didn't accept this message") : t("A webhook has failed, and is being retried")}
+  </button>`;
 }
 
 /** @param {Parameters<typeof Bubble>[0]} props */

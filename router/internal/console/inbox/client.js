@@ -2,16 +2,18 @@
 import {hasStatus, nullOn, request, send} from "../lib/api.js";
 
 /** @import {Page} from "./pagedlist.js" */
-/** @import {Chat, ChatMessage as Message, OutboxItem} from "#api" */
+/** @import {Chat, ChatDelivery, ChatMessage as Message, OutboxItem, RejectedSend} from "#api" */
 /** @typedef {"all" | "unread" | "needs_person"} Filter */
 
 const escape = encodeURIComponent;
 
 export class Client {
-  /** @param {string} cliente @param {boolean} hasOptOuts whether the API key can use the opt-out list */
-  constructor(cliente, hasOptOuts) {
+  /** @param {string} cliente @param {Me} me */
+  constructor(cliente, me) {
     this.cliente = cliente;
-    this.hasOptOuts = hasOptOuts;
+    this.hasOptOuts = !me.isChatLimited;
+    this.seesWebhooks = me.may("webhooks") && !me.isChatLimited;
+    this.hasTranscriber = me.hasTranscriber;
   }
 
   /** @param {string} q @param {Filter} filter @param {string | null} cursor @returns {Promise<Page<Chat>>} */
@@ -49,6 +51,27 @@ export class Client {
 
   /** unsent returns a chat's outbox items that are waiting or have failed. @param {string} to @returns {Promise<OutboxItem[]>} */
   async unsent(to) { return (await this.#page("outbox", "items", {to, state: "queued,sending,failed,expired", limit: 500})).items; }
+
+  /** rejected returns a chat's latest rejected sends, except those that a retry has resolved. @param {string} to */
+  async rejected(to) {
+    /** @type {RejectedSend[]} */
+    const sends = (await this.#page("rejected-sends", "rejected_sends", {to, limit: 500})).items;
+    return sends.filter(send => !send.resolved_at);
+  }
+
+  /** times returns when a sent message reached each state. @param {string} id @returns {Promise<Record<string, string> | undefined>} */
+  async times(id) { return (await request("GET", `sends/${escape(id)}`, {cliente: this.cliente, query: {times: true}})).times; }
+
+  /**
+   * deliveries returns a message's state at each webhook or, without an ID, the chat's failed deliveries.
+   * @param {string} chat @param {string} [id] @returns {Promise<ChatDelivery[]>}
+   */
+  async deliveries(chat, id) { return (await this.#page(`chats/${escape(chat)}/deliveries`, "deliveries", {message_id: id})).items; }
+
+  /** @param {ChatDelivery} delivery */
+  resend({webhook_id, event_id, all_accounts}) {
+    return request("POST", `webhooks/${escape(webhook_id)}/redrive`, {cliente: all_accounts ? "" : this.cliente, query: {event_id}});
+  }
 
   /** @param {string} id */
   cancel(id) { return request("DELETE", `outbox/${escape(id)}`, {cliente: this.cliente}); }

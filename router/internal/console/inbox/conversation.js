@@ -17,6 +17,8 @@ export class Conversation extends Store {
   stale = false;
   /** @type {import("#api").OutboxItem[]} The chat's items that are waiting or have failed. */
   unsent = [];
+  /** @type {import("#api").RejectedSend[]} */
+  rejected = [];
   /** @type {import("#api").OptOut | null} */
   optOut = null;
   /** @type {Set<string>} The IDs of messages that events have changed. */
@@ -75,7 +77,8 @@ export class Conversation extends Store {
     this.stale = false;
     // The items are read first, so that one which leaves in between is in both lists instead of neither.
     const unsent = await this.#client.unsent(this.address).catch(() => this.unsent);
-    await this.messages.refresh();
+    const [rejected] = await Promise.all([this.#client.rejected(jidOf(this.address)).catch(() => this.rejected), this.messages.refresh()]);
+    this.rejected = rejected;
     this.unsent = unsent;
     this.changed();
     for (const m of this.messages.items) {

@@ -1,4 +1,4 @@
-// An account's inbox: the list of chats next to the open conversation, at inbox[/CHAT[/MESSAGE_ID]].
+// An account's inbox: the list of chats next to the open conversation, at inbox[/CHAT[/MESSAGE_ID]]. ?message=ID opens its details.
 //
 // state.js, conversation.js, pagedlist.js and draft.js hold the state, and client.js makes the requests. The components only show it.
 import {useEvents} from "../lib/hooks.js";
@@ -29,7 +29,7 @@ export default function InboxTab(props) {
   const inbox = useMemo(() => {
     const ofUser = drafts.get(me) ?? new Map();
     drafts.set(me, ofUser);
-    return new Inbox(new Client(cliente, !me.isChatLimited), ofUser);
+    return new Inbox(new Client(cliente, me), ofUser);
   }, [me, cliente]);
   return me.may("read") ? html`<${Panes} ...${props} inbox=${inbox} />` : html`<${SendOnly} inbox=${inbox} />`;
 }
@@ -77,6 +77,7 @@ function Panes({inbox, me, cliente, account, query, path: [address = "", message
     <${ChatList} me=${me} inbox=${inbox} linkTo=${linkTo} stream=${stream} messageID=${messageID} onNewChat=${ask} />
     ${conversation ? html`<${Thread} key=${conversation.address} inbox=${inbox} conversation=${conversation} linkTo=${linkTo}
       messageID=${address === conversation.address ? messageID : ""} account=${account} maySend=${maySend}
+      detailsID=${address === conversation.address && query.get("message") || ""}
       mayPlayContact=${maySend && me.isEmulated && !me.isChatLimited} />` : html`
       <div class="inbox-thread wide-only">
         <${Empty} icon="chat" title=${t("Select a chat")} action=${ask && html`<${Button} icon="edit" onClick=${ask}>${t("New chat")}<//>`}>

@@ -4,12 +4,13 @@ import {formatExact, formatTime} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
 import {Button, Icon} from "../lib/ui.js";
+import {DetailsButton} from "./bubble.js";
 import {kindOfType} from "./labels.js";
 import {RichText} from "./richtext.js";
 import {hasFailed} from "./timeline.js";
 
-/** @param {{item: import("#api").OutboxItem, onCancel: ((id: string) => unknown) | null}} props */
-export function ItemBubble({item, onCancel}) {
+/** @param {{item: import("#api").OutboxItem, onCancel: ((id: string) => unknown) | null, onDetails: (id: string) => void}} props */
+export function ItemBubble({item, onCancel, onDetails}) {
   const {type = "", text, caption, filename} = item.content ?? {};
   const kind = kindOfType(type);
   const failed = hasFailed(item);
@@ -26,6 +27,7 @@ export function ItemBubble({item, onCancel}) {
           ${item.sent_by && html`<span class="inbox-key truncate" title=${item.sent_by}>${item.sent_by}</span> ·`}
           <time datetime=${item.send_at} title=${formatExact(item.send_at)}>${formatTime(item.send_at)}</time>
           <${Icon} name=${failed ? "alert" : "clock"} />
+          <${DetailsButton} onClick=${() => onDetails(item.id)} />
         </p>
       </div>
       ${failed && item.error ? html`<small class="text-bad" title=${item.error.code}>${causeOf(item.error)}</small>`

@@ -3,12 +3,15 @@ import {ContactBox} from "../emulator/contact.js";
 import {useLoad} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {Fragment, html, useLayoutEffect, useRef, useState} from "../lib/preact.js";
+import {navigate} from "../lib/route.js";
 import {Button, confirm, Dialog, Empty, ErrorState, Loading, Notice, toast} from "../lib/ui.js";
 import {Bubble} from "./bubble.js";
 import {Composer, isTouchScreen} from "./composer.js";
+import {Details} from "./details.js";
 import {Header, Notices} from "./header.js";
 import {dayLabel, numberOf, summary} from "./labels.js";
 import {ItemBubble} from "./queued.js";
+import {RejectedBubble} from "./rejected.js";
 import {Older, useScrollAnchor} from "./scroll.js";
 import {useStore} from "./store.js";
 import {placeItems, profileNames, timeline} from "./timeline.js";
@@ -20,6 +23,7 @@ import {placeItems, profileNames, timeline} from "./timeline.js";
  * @property {import("./state.js").Inbox} inbox
  * @property {Conversation} conversation
  * @property {string} messageID The message that the URL points to, or "".
+ * @property {string} detailsID The message or outbox item whose details the URL asks for, or "".
  * @property {TabProps["account"]} account
  * @property {boolean} maySend
  * @property {boolean} mayPlayContact Whether the user can write as the emulated contact.
@@ -33,6 +37,9 @@ export function Thread(props) {
   const {messages, chat, address} = conversation, draft = inbox.draftFor(address);
   const scroll = useScrollAnchor();
   const target = useTarget(props, scroll);
+  const {client} = inbox;
+  const failures = useLoad(async () => client.seesWebhooks ? client.deliveries(address) : [], [], {every: 10_000});
+  const details = useDetails(props, scroll, failures.reload);
   const section = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => {
     const first = maySend && !messageID && !isTouchScreen() ? "textarea" : ".inbox-scroll";
@@ -47,7 +54,7 @@ export function Thread(props) {
   const names = profileNames(messages.items), own = [`${account?.phone}@s.whatsapp.net`, account?.lid];
   /** @type {import("./bubble.js").Context} */
   const context = {
-    client: inbox.client, linkTo, goTo: target.goTo,
+    client, linkTo, goTo: target.goTo, showDetails: details.show, failures: failures.data ?? [],
     nameOf: jid => own.includes(jid) ? t("You") : inbox.chatAt(jid)?.name || names.get(jid) || numberOf(jid),
     reply: maySend ? quoted => draft.edit({quoted}) : null,
     revoke: maySend ? revoke : null,
@@ -62,8 +69,9 @@ export function Thread(props) {
     run: () => inbox.cancel(conversation, id),
   });
   const rows = timeline(messages.items, chat?.unread ?? 0);
-  const gaps = placeItems(rows, conversation.unsent)
-    .map(items => items.map(item => html`<${ItemBubble} key=${item.id} item=${item} onCancel=${maySend ? cancel : null} />`));
+  const gaps = placeItems(rows, [...conversation.unsent, ...conversation.rejected]).map(items => items.map(item => "code" in item
+    ? html`<${RejectedBubble} key=${item.first_at + item.request_id} send=${item} />`
+    : html`<${ItemBubble} key=${item.id} item=${item} onCancel=${maySend ? cancel : null} onDetails=${details.show} />`));
   /** @param {{target: Element}} e */
   const onClick = e => e.target.closest("[aria-expanded=false]") && scroll.release();
 
@@ -100,7 +108,28 @@ export function Thread(props) {
       description=${t("This message is too far back to show with the rest of the conversation.")}>
       <ol class="plain"><${Bubble} message=${target.distant} startsRun isTarget context=${{...context, reply: null, revoke: null}} /></ol>
     <//>`}
+    ${details.id && messages.loaded &&
+      html`<${Details} client=${client} conversation=${conversation} id=${details.id} onClose=${details.close} />`}
   </section>`;
+}
+
+/**
+ * useDetails tracks whose details are open. If the URL has opened them, it also scrolls to the message, provided that it is loaded.
+ * @param {Props} props @param {ReturnType<typeof useScrollAnchor>} scroll @param {() => void} onClose
+ */
+function useDetails({conversation, detailsID, linkTo}, scroll, onClose) {
+  const [id, show] = useState(detailsID);
+  useLayoutEffect(() => {
+    show(detailsID);
+    if (detailsID) scroll.toMessage(detailsID);
+  }, [detailsID, conversation.messages.loaded]);
+
+  function close() {
+    show("");
+    if (detailsID) navigate(linkTo(conversation.address), {replace: true});
+    onClose();
+  }
+  return {id, show, close};
 }
 
 /**
@@ -131,5 +160,6 @@ function Status({conversation}) {
   if (!loaded) return error ? html`<${ErrorState} error=${error} retry=${() => conversation.refresh()} />` : html`<${Loading} />`;
   if (cursor) return null;
   if (indexing) return html`<p class="inbox-older muted">${t("Older messages are still being indexed.")}</p>`;
-  return items.length + conversation.unsent.length === 0 && html`<${Empty} icon="chat" title=${t("No messages in this chat yet")} />`;
+  const count = items.length + conversation.unsent.length + conversation.rejected.length;
+  return count === 0 && html`<${Empty} icon="chat" title=${t("No messages in this chat yet")} />`;
 }

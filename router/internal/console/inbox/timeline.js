@@ -2,7 +2,7 @@
 import {isSameDay} from "../lib/format.js";
 import {authorOf, messageKey, personAddresses} from "./addresses.js";
 
-/** @import {ChatMessage as Message, OutboxItem as Item} from "#api" */
+/** @import {ChatMessage as Message, OutboxItem as Item, RejectedSend} from "#api" */
 
 /**
  * @typedef {object} Row
@@ -39,17 +39,18 @@ export function timeline(messages, unread) {
 export const hasFailed = item => item.state === "failed" || item.state === "expired";
 
 /**
- * placeItems puts the outbox's items between the rows. It leaves out an item whose message has a row. The result has the items before each
- * row, and then those after the last one.
+ * placeItems puts the outbox's items and rejected sends between the rows. It leaves out an item whose message has a row. The result has the
+ * items before each row, and then those after the last one.
  * @param {Row[]} rows
- * @param {Item[]} items
+ * @param {(Item | RejectedSend)[]} items
  */
 export function placeItems(rows, items) {
-  /** @type {Item[][]} */
+  /** @type {(Item | RejectedSend)[][]} */
   const gaps = [...rows.map(() => []), []];
-  for (const item of items.toSorted((a, b) => a.send_at.localeCompare(b.send_at))) {
-    if (rows.some(row => row.message.id === item.message_id)) continue;
-    const next = hasFailed(item) ? rows.findIndex(row => row.message.timestamp > item.send_at) : -1;
+  const timeOf = (/** @type {Item | RejectedSend} */ item) => "code" in item ? item.timestamp : item.send_at;
+  for (const item of items.toSorted((a, b) => timeOf(a).localeCompare(timeOf(b)))) {
+    if ("message_id" in item && rows.some(row => row.message.id === item.message_id)) continue;
+    const next = "code" in item || hasFailed(item) ? rows.findIndex(row => row.message.timestamp > timeOf(item)) : -1;
     gaps.at(next)?.push(item);
   }
   return gaps;

@@ -17,7 +17,7 @@ async function identify() {
     const all = key.clientes === "*", scopes = key.scopes.split(",");
     return {
       name: key.name, all, accounts: all ? [] : key.clientes.split(","), isChatLimited: Boolean(key.chats),
-      isEmulated: Boolean(key.emulator), may: scope => scopes.includes(scope),
+      isEmulated: Boolean(key.emulator), hasTranscriber: Boolean(key.transcriber), may: scope => scopes.includes(scope),
     };
   } catch (e) {
     if (!hasStatus(e, 401, 403)) throw e;

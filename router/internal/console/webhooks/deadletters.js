@@ -1,5 +1,5 @@
 // The dialog that lists a webhook's dead letters, and resends them.
-import {formatCount, formatTime} from "../lib/format.js";
+import {formatCount, formatPhone, formatTime} from "../lib/format.js";
 import {usePages} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
@@ -22,6 +22,7 @@ export function DeadLetters({webhook, cliente, redrive, onClose}) {
 
   /** @type {(import("../lib/table.js").Column<DeadLetter> | false)[]} */
   const columns = [
+    {title: t("Event|failed"), cell: d => html`<${Subject} letter=${d} /><small>${d.event}</small>`},
     {title: t("Last error"), cell: d => html`<span class="break">${d.reason}</span><small class="mono break">${d.event_id}</small>`},
     !cliente && {title: t("Account"), cell: d => html`<a href=${href("accounts", d.cliente_id)}>${d.cliente_id}</a>`},
     {title: t("Attempts"), class: "number", cell: d => formatCount(d.tries)},
@@ -40,4 +41,13 @@ export function DeadLetters({webhook, cliente, redrive, onClose}) {
       <${Empty} icon="check-circle" title=${t("No failed events")}>${t("An event is listed here after its last attempt has failed.")}<//>`}
     <//>
   <//>`;
+}
+
+/** Subject names the person that an event is about, and links to its message or chat. @param {{letter: DeadLetter}} props */
+function Subject({letter: {subject, cliente_id}}) {
+  if (!subject) return null;
+
+  const {chat, name, phone, message_id: id} = subject;
+  const link = href("accounts", cliente_id, "inbox", chat) + (id ? `?message=${encodeURIComponent(id)}` : "");
+  return html`<a href=${link}><bdi class="break">${name}</bdi> ${formatPhone(phone) || !name && t("Open chat")}</a>`;
 }

@@ -39,6 +39,7 @@ export default {
   "Enter the ID of the account whose attempts you want to see.": "Escribe el ID de la cuenta cuyos intentos quieres ver.",
   "Events": "Eventos",
   "Events queued again: {n}": "Eventos puestos de nuevo en cola: {n}",
+  "Event|failed": "Evento",
   "Expired events: {n} (latest: {time})": "Eventos vencidos: {n} (último: {time})",
   "Failed events": "Eventos fallidos",
   "Failed|attempt": "Fallido",
@@ -50,6 +51,7 @@ export default {
   "Earlier messages to show": "Mensajes anteriores que se muestran",
   "A private note shows them when a person first writes.": "Una nota privada los muestra cuando una persona escribe por primera vez.",
   "It may end with a folder.": "Puede terminar con una carpeta.",
+  "Open chat": "Abrir chat",
   "Received and sent files are copied to your S3 bucket. They stay there until you delete them.":
     "Los archivos recibidos y enviados se copian a tu bucket de S3. Quedan allí hasta que los elimines.",
   "Region": "Región",
