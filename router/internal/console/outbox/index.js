@@ -9,6 +9,7 @@ import {href} from "../lib/route.js";
 import {Async, Button, confirm, Empty, LoadMore, Menu, Notice, SearchInput, Segmented, Table, Time, toast} from "../lib/ui.js";
 import {LastFailure} from "../overview/attention.js";
 import {cancelTag, csvDownloads} from "./commands.js";
+import {RejectedSends} from "./rejected.js";
 import {ScheduleDialog} from "./schedule.js";
 import {followUps, results, states, Status} from "./status.js";
 
@@ -83,6 +84,7 @@ function Items({me, cliente, query, version, schedule}) {
 
   const options = [...Object.entries(states).map(([value, {filter}]) => ({value, label: filter})), {value: "", label: t("All|messages")}];
   const narrowed = state === unsent ? t("Failed or expired") : results[result] ?? followUps[result] ?? (error && causeOf({code: error}));
+  const showsRejected = (state === unsent || state === "failed") && !tag && !error;
   return html`
     <div class="toolbar">
       <${Segmented} id="outbox-states" label=${t("Status")} value=${narrowed ? null : state} options=${options} onChange=${setState} />
@@ -95,9 +97,9 @@ function Items({me, cliente, query, version, schedule}) {
     ${state === unsent && html`<${LastFailure} cliente=${cliente} />`}
     ${narrowed && html`<${Notice} id="outbox-filter" tone="neutral" title=${t("Showing only: {filter}", {filter: narrowed})}
       action=${html`<${Button} small onClick=${() => setState("")}>${t("Show all")}<//>`}>
-      ${state === unsent && html`<p>${t("Direct sends aren't listed here. Their callers got the error in the response.")}</p>`}
       ${followUps[result] && html`<p>${t("People who have answered or opted out aren't listed.")}</p>`}
     <//>`}
+    ${showsRejected && html`<${RejectedSends} cliente=${cliente} /><h2>${t("Messages in the outbox")}</h2>`}
     <div class="stack" id="outbox"><${Async} of=${pages}>${(/** @type {Item[]} */ items) => html`
       ${items.length > 0 && html`
         <${Table} label=${t("Outbox")} columns=${columns} rows=${items} rowKey=${(/** @type {Item} */ item) => item.id} />`}
