@@ -47,6 +47,7 @@ func messageProbe(path string) chatProbe {
 // chatProbes has a probe for each route that accepts a key that is limited to chats, except for routesWithoutChats.
 var chatProbes = map[string]chatProbe{
 	"GET /status": {request: "/status", reveals: "data:image"},
+	"GET /search": {request: "/search?q=CHAT"},
 	"GET /events": {request: "/events"},
 	"GET /groups": {request: "/groups", more: []string{"/groups?limit=1", "/groups?cursor=10&limit=1"}},
 	"GET /contacts": {

@@ -63,7 +63,7 @@ func (w *fixture) stores() Stores {
 		Archive:  fakeArchive{},
 		Settings: s, Contacts: s, LIDs: s, Keys: s, Audit: s, Erasures: s, Outbox: &w.outbox, OptOuts: &w.outbox, Addresses: &w.outbox,
 		Overviews: fakeOverviews{}, Search: echoSearcher{}, Batches: &w.outbox, People: s, Plans: fakePlans{},
-		Traffic: fakeTraffic{}, Rejected: fakeRejected{},
+		Traffic: fakeTraffic{}, Finder: fakeFinder{}, Rejected: fakeRejected{},
 	}
 }
 

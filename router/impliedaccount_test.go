@@ -100,6 +100,9 @@ func TestImpliedAccountGrantsNothingMore(t *testing.T) {
 			switch {
 			case a.Account == call.ByHeader: // a key for two accounts implies neither
 				want(http.StatusBadRequest, key[1])
+			case a.Route == "GET /search":
+				path = "/search?q=1"
+				want(http.StatusOK, key[1])
 			case a.Route == "GET /overview", a.Route == "GET /usage": // covers both; see TestOverviewShowsOnlyWhatTheKeyMayRead
 				want(http.StatusOK, key[1])
 			default:

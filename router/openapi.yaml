@@ -172,6 +172,52 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         5XX: {$ref: "#/components/responses/ProxyError"}
+  /search:
+    get:
+      operationId: searchAccounts
+      tags: [messages]
+      summary: Find a number or a message
+      description: |-
+        Returns the accounts that have a chat, outbox items, rejected sends or an opt-out for a person, or a message with an ID. Without
+        `X-Cliente-Id`, it covers all of the key's accounts. Only a key for all accounts covers suspended ones.
+
+        Required scope: `read`.
+      parameters:
+        - name: q
+          in: query
+          required: true
+          description: |-
+            A whole phone number in any common format, a LID, a JID, or the ID of a message or an outbox item. A number without `+` is also
+            read as a national number in the country of each account.
+          schema: {type: string, minLength: 1, maxLength: 200, pattern: '^[^\x00-\x1f\x7f-\x9f]*[!-~][^\x00-\x1f\x7f-\x9f]*$'}
+          example: "5491100000001"
+        - name: limit
+          in: query
+          description: The maximum number of results.
+          schema: {type: integer, minimum: 1, maximum: 500, default: 50}
+        - {$ref: "#/components/parameters/AccountOrAllHeader"}
+      responses:
+        "200":
+          description: The results, in the order of their accounts.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/FindingList"}
+              example:
+                results:
+                  - cliente_id: 51
+                    label: Support
+                    account_phone: "5491100000051"
+                    chat: 5491100000001@s.whatsapp.net
+                    message_id: null
+                    found_in: [chats, rejected_sends]
+                has_more: false
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /overview:
     get:
       operationId: getOverview
@@ -9328,6 +9374,26 @@ components:
         phone: {type: [string, "null"], description: "The number as stored, or `null` if it is invalid or hidden."}
         warning: {type: string, description: "Present if the number is listed, but isn't valid in its country, and so may protect nobody."}
         error: {$ref: "#/components/schemas/OutboxError", description: Why the number is invalid.}
+    FindingList:
+      type: object
+      required: [results, has_more]
+      properties:
+        results: {type: array, items: {$ref: "#/components/schemas/Finding"}}
+        has_more: {type: boolean, description: Whether there are more results than `limit`.}
+    Finding:
+      description: A chat of one account that matches a search.
+      type: object
+      required: [cliente_id, label, account_phone, chat, message_id, found_in]
+      properties:
+        cliente_id: {$ref: "#/components/schemas/AccountID", description: The account's ID.}
+        label: {type: [string, "null"], description: Your own name for the account.}
+        account_phone: {type: [string, "null"], description: "The account's current or last number, as digits."}
+        chat: {type: string, description: The JID of the person or group.}
+        message_id: {type: [string, "null"], description: "The ID of the message or outbox item, or `null` if an address has matched."}
+        found_in:
+          type: array
+          description: Where the account has a match.
+          items: {type: string, enum: [chats, opt_outs, outbox, rejected_sends]}
     RejectedSendList:
       type: object
       required: [rejected_sends, next_cursor]

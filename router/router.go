@@ -142,6 +142,7 @@ type Stores struct {
 
 	Overviews admin.Overviews
 	Traffic   admin.TrafficStore
+	Finder    admin.Finder
 }
 
 // Router serves the public, the trusted and the peer port.

@@ -85,10 +85,10 @@ func (r *Router) newHandlers() {
 		Node: cfg.Node, Version: cfg.Version, OpenAPI: openAPI, Operator: cfg.Operator, Placement: cfg.Placement, Webhooks: cfg.Webhooks,
 		Keys: cfg.Keys, Chat: cfg.Chat, Phone: r.phone, MaxAuditWrites: int(l.MaxOperator), StoreTimeout: l.RequestTimeout, Log: cfg.Log,
 		KeyProblem: r.bridgeKeyProblem, Forward: r.route, Events: r.chats,
-		IsEmulated: cfg.Emulator != "", HasTranscriber: cfg.HasTranscriber,
+		IsEmulated: cfg.Emulator != "", HasTranscriber: cfg.HasTranscriber, KeyChats: r.chatScope.Addresses,
 		Stores: func() admin.Stores {
 			s := cfg.Stores()
-			return admin.Stores{Keys: s.Keys, Audit: s.Audit, Overviews: s.Overviews, Traffic: s.Traffic}
+			return admin.Stores{Keys: s.Keys, Audit: s.Audit, Overviews: s.Overviews, Traffic: s.Traffic, Finder: s.Finder}
 		},
 	})
 }

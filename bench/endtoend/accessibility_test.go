@@ -49,6 +49,7 @@ type accessibleView struct {
 
 var accessibleViews = []accessibleView{
 	{name: "accounts", fragment: "#/accounts", visible: "#accounts a"},
+	{name: "search", fragment: "#/search?q=5491100000001", visible: "#findings a", prepare: prepareOutbox},
 	{name: "usage", fragment: "#/accounts/51/usage", visible: "#total-phone"},
 	{name: "downloading usage", fragment: "#/accounts/51/usage", visible: "#total-phone", act: func(b browser) {
 		b.run(chromedp.Click("#download-usage"), chromedp.WaitVisible("dialog"))

@@ -369,6 +369,7 @@ func (f *fixture) requestOutboxRoutes(n *cluster.Node, c ownership.Cliente) {
 
 	f.mustDo(n, "PUT", "/opt-outs/"+f.ana, c, nil, 200, nil)
 	f.mustDo(n, "GET", "/opt-outs", c, nil, 200, nil)
+	f.mustDo(n, "GET", "/search?q="+f.ana, c, nil, 200, nil)
 	f.mustDo(n, "GET", "/rejected-sends", c, nil, 200, nil)
 	f.mustDo(n, "GET", "/opt-outs/"+f.ana, c, nil, 200, nil)
 	f.mustDo(n, "POST", "/opt-outs", c, object{"numbers": []string{f.ana, "12"}}, 200, nil)

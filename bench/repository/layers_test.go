@@ -38,7 +38,7 @@ var layers = [][]string{
 	{"node/store/fence"},
 	{"node/store/contacts", "node/store/settings"},
 	{"node/store/chatindex", "node/store/botpauses", "node/store/erased", "node/store/rejected"},
-	{"node/store/searchindex"},
+	{"node/store/searchindex", "node/store/finder"},
 	{"node/store/eventlog", "node/store/newchats", "node/store/optouts", "node/store/outbox", "node/store/stories"},
 	{"node/store/device", "node/store/usage", "node/store/bridges"},
 	{"node/store/purge", "node/store/links", "node/store/migrations"},

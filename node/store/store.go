@@ -15,6 +15,7 @@ import (
 	"session-manager/node/store/dump"
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/finder"
 	"session-manager/node/store/links"
 	"session-manager/node/store/migrations"
 	"session-manager/node/store/optouts"
@@ -76,6 +77,7 @@ type Store struct {
 	Outbox    *outbox.Store
 	Links     *links.Store
 	Rejected  *rejected.Store
+	Finder    *finder.Finder
 
 	Eraser *purge.Eraser
 	Pruner *purge.Pruner
@@ -169,6 +171,7 @@ func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.
 	s.BotPauses = botpauses.NewStore(db, s.Contacts)
 	s.Pruner = purge.NewPruner(db, s.Webhooks.CountExpired)
 	s.Rejected = rejected.NewStore(db, s.Contacts)
+	s.Finder = finder.New(db, s.Contacts, s.Rejected)
 	s.Eraser = purge.NewEraser(db, s.Contacts, s.Settings, s.Events, s.Pruner, s.Rejected)
 	s.Accounts = admin.NewAccounts(db, s.Webhooks)
 	s.Counters, s.Nodes, s.Problems = overview.NewCounters(db), overview.NewNodes(db), overview.NewProblems(db)

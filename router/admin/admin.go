@@ -45,6 +45,9 @@ type Config struct {
 	IsEmulated     bool          // the node has the routes of package emulated
 	HasTranscriber bool          // the node has a transcription provider
 	Log            *slog.Logger
+
+	// KeyChats returns all JIDs under which an account may know the chats that a key is limited to.
+	KeyChats func(ctx context.Context, c ownership.Cliente, granted []string) ([]string, error)
 }
 
 // Stores are the parts of the store that this package uses. All fields are nil while the node is starting.
@@ -53,6 +56,7 @@ type Stores struct {
 	Audit     AuditStore
 	Overviews Overviews
 	Traffic   TrafficStore
+	Finder    Finder
 }
 
 // Handler serves the routes that need only the store and etcd.
@@ -93,7 +97,7 @@ func (h *Handler) reject(req *call.Request, err error) call.Response {
 // Routes returns this package's rows of the route table.
 func (h *Handler) Routes() []call.Action {
 	return slices.Concat(h.clusterRoutes(), h.overviewRoutes(), h.keyRoutes(), h.auditRoutes(), h.webhookRoutes(), h.usageRoutes(),
-		clientRoutes(), pageRoutes(h.cfg.OpenAPI))
+		h.searchRoutes(), clientRoutes(), pageRoutes(h.cfg.OpenAPI))
 }
 
 // handlerFunc serves a request at the node that received it.

@@ -45,7 +45,7 @@ func (g *Guard) Serve(ctx context.Context, req *call.Request) call.Response {
 	}
 	if r.check != nil {
 		var err error
-		if req.Chats, err = g.addresses(ctx, req.Cliente, req.Grant.Chats); err == nil {
+		if req.Chats, err = g.Addresses(ctx, req.Cliente, req.Grant.Chats); err == nil {
 			err = r.check(g, req)
 		}
 		if err != nil {
@@ -69,9 +69,9 @@ var sentByField = regexp.MustCompile(`,"sent_by":"[\w.-]*"`)
 // withoutKeyNames removes sent_by from the messages in a JSON text. The name of another key may reveal whom that key writes to.
 func withoutKeyNames(text []byte) []byte { return sentByField.ReplaceAll(text, nil) }
 
-// addresses returns, sorted, all JIDs under which an account may know a key's chats. They aren't stored with the key, because an account
+// Addresses returns, sorted, all JIDs under which an account may know a key's chats. They aren't stored with the key, because an account
 // learns a person's other address at any time, and each account knows different ones.
-func (g *Guard) addresses(ctx context.Context, c ownership.Cliente, granted []string) ([]string, error) {
+func (g *Guard) Addresses(ctx context.Context, c ownership.Cliente, granted []string) ([]string, error) {
 	log := g.ChatLog()
 	if log == nil {
 		return nil, rest.ErrStarting

@@ -33,7 +33,7 @@ func (g *Guard) events(req *call.Request) call.Response {
 	resp := g.Next(req)
 	if source, granted := resp.Stream, req.Grant.Chats; source != nil {
 		resp.Stream = func(ctx context.Context, to io.Writer) error {
-			return source(ctx, &eventFilter{to: to, lookUp: func(c ownership.Cliente) ([]string, error) { return g.addresses(ctx, c, granted) }})
+			return source(ctx, &eventFilter{to: to, lookUp: func(c ownership.Cliente) ([]string, error) { return g.Addresses(ctx, c, granted) }})
 		}
 	}
 	return resp

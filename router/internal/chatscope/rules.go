@@ -23,6 +23,7 @@ var rules = map[string]rule{
 	"GET /session":      {},
 	"GET /sessions":     {},
 	"POST /mcp":         {}, // each tool makes a request to another route
+	"GET /search":       {}, // its handler calls Guard.Addresses for each account
 	"GET /status":       {serve: (*Guard).statusWithoutQR},
 	"GET /events":       {serve: (*Guard).events},
 	"GET /groups":       {check: narrowed, serve: (*Guard).groups},

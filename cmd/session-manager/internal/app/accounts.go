@@ -43,7 +43,7 @@ func (b *backend) Stores() router.Stores {
 		Erasures: erasures{a.store.Eraser, a.webhooks.Registry, a.search, a.store.Counters}, Search: a.search,
 		Archive: a.store.Events, Retention: a.retentionPolicy.Events(), Plans: a.store.Plans,
 		Overviews: a, Chatwoot: chatwoot.Stores{Bridge: a.bridge, Records: a.store.Bridges, Webhooks: a.webhooks.Registry},
-		Traffic: a.store.Traffic, Rejected: a.store.Rejected,
+		Traffic: a.store.Traffic, Rejected: a.store.Rejected, Finder: a.store.Finder,
 	}
 }
 

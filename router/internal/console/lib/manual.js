@@ -8,6 +8,7 @@ const helpPages = new Map([
   ["keys", "router/docs/authentication.md"],
   ["audit", "router/docs/authentication.md#audit-log"],
   ["cluster", "deploy/docs/monitoring.md"],
+  ["search", "router/docs/undelivered.md"],
   ["inbox", "router/docs/console.md#read-and-answer-chats"],
   ["outbox", "router/docs/outbox.md"],
   ["batches", "router/docs/reminders.md"],

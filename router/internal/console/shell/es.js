@@ -11,6 +11,7 @@ export default {
   "Audit log": "Auditoría",
   "Can't reach this node.": "No se puede conectar con este nodo.",
   "Cluster": "Clúster",
+  "Find a number or a message": "Buscar un número o un mensaje",
   "Go to the start page": "Ir a la página de inicio",
   "Help for this page": "Ayuda de la página",
   "Keeps the key in this browser after you close the tab. Don't use it on a shared computer.":
@@ -18,6 +19,7 @@ export default {
   "Main navigation": "Navegación principal",
   "Manual": "Manual",
   "Menu": "Menú",
+  "Number or message ID": "Número o ID de mensaje",
   "Overview": "Resumen",
   "Page not found": "Página no encontrada",
   "Sign in": "Iniciar sesión",

@@ -8,6 +8,7 @@ import {helpURL} from "../lib/manual.js";
 import {html, useEffect, useRef, useState} from "../lib/preact.js";
 import {href, useRoute} from "../lib/route.js";
 import {Button, Empty, Icon, Notice, PageHeader} from "../lib/ui.js";
+import {SearchBox} from "./searchbox.js";
 import {Brand} from "./signin.js";
 
 /** The top-level views, in the order of the navigation. @type {{name: string, label: string, icon: string, allowed(me: Me): boolean}[]} */
@@ -22,6 +23,7 @@ const sections = [
 
 /** resolve returns the section and the area that a path selects, and the rest of the path. @param {Me} me @param {string[]} path */
 function resolve(me, [name = me.accounts.length === 1 ? "accounts" : "", ...path]) {
+  if (name === "search" && me.may("read")) return {section: name, area: name, cliente: "", path};
   const section = sections.find(s => s.allowed(me) && (!name || s.name === name))?.name;
   if (section !== "accounts") return {section, area: section, cliente: "", path};
   const id = path[0] ?? (me.accounts.length === 1 ? me.accounts[0] : "");
@@ -51,7 +53,8 @@ export function Shell({me, onSignOut}) {
   }
   return html`<div class="shell">
     <a class="skip button" href="#main" onClick=${skip}>${t("Skip to content")}</a>
-    <${Sidebar} me=${me} section=${section} help=${helpURL(area === "account" ? path[0] : section)} onSignOut=${onSignOut} />
+    <${Sidebar} me=${me} section=${section} help=${helpURL(area === "account" ? path[0] : section)} onSignOut=${onSignOut}
+      searched=${area === "search" && route.query.get("q") || ""} />
     <main id="main" tabindex="-1" ref=${main}>
       ${me.isEmulated && html`<${Banner} me=${me} cliente=${cliente} />`}
       <${Unreachable} />
@@ -65,13 +68,14 @@ export function Shell({me, onSignOut}) {
 
 /**
  * Sidebar is the navigation. On a narrow screen, a button opens it. The manual opens in a new tab, so that drafts aren't lost.
- * @param {{me: Me, section?: string, help: string, onSignOut: unknown}} props
+ * @param {{me: Me, section?: string, help: string, searched: string, onSignOut: unknown}} props
  */
-function Sidebar({me, section, help, onSignOut}) {
+function Sidebar({me, section, help, searched, onSignOut}) {
   const [isOpen, setOpen] = useState(false);
   return html`<header class="sidebar ${isOpen ? "open" : ""}">
     <div class="sidebar-top">
       <a class="brand" href="#/" onClick=${() => setOpen(false)}><${Brand} /></a>
+      ${me.may("read") && html`<${SearchBox} shown=${searched} onSearch=${() => setOpen(false)} />`}
       <${Button} id="open-nav" kind="ghost" icon=${isOpen ? "close" : "menu"} label=${t("Menu")} aria-expanded=${isOpen}
         onClick=${() => setOpen(!isOpen)} />
     </div>

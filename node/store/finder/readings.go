@@ -1,0 +1,34 @@
+package finder
+
+import (
+	"session-manager/node/address"
+	"session-manager/node/lib/numberplan"
+	"session-manager/node/lib/phonenumber"
+)
+
+const (
+	maxCallingCode = 3
+	// minBareLID is the fewest digits that may be a LID without its suffix. It spares most national numbers the probes for one.
+	minBareLID = 12
+)
+
+// readings returns the JIDs that a text may mean in an account whose own number starts with prefix: the address as written, a number of the
+// account's country, and a LID.
+func readings(text, prefix string) []string {
+	written, _ := address.Parse(text) // the text may be an ID
+	jids := []string{written.JID()}
+
+	for length := 1; length <= len(prefix); length++ {
+		if country, ok := numberplan.Country(prefix[:length]); ok {
+			number, _ := numberplan.ParseIn(text, country) // an ambiguous number still has its national reading
+			if jid := address.Phone(number); !written.Has(jid) {
+				jids = append(jids, jid)
+			}
+		}
+	}
+
+	if phonenumber.IsDigits(text) && len(text) >= minBareLID {
+		jids = append(jids, address.LID(text))
+	}
+	return address.Of(jids...)
+}
