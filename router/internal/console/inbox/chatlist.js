@@ -1,6 +1,6 @@
 // The list of chats, with its filter and the search over chats and messages.
-import {formatCount} from "../lib/format.js";
-import {useDebounced} from "../lib/hooks.js";
+import {formatCount, formatPhone} from "../lib/format.js";
+import {useDebounced, useGet} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useEffect, useState} from "../lib/preact.js";
 import {Avatar, Badge, Button, Empty, ErrorState, Loading, Notice, SearchInput, Segmented} from "../lib/ui.js";
@@ -54,6 +54,7 @@ export function ChatList({me, inbox, linkTo, stream, messageID, onNewChat}) {
           inbox=${inbox} linkTo=${linkTo} />`)}
       <//>`}
       ${[chats, hits].every(list => !list || list.loaded && !list.cursor && list.items.length === 0) && html`<${NothingFound} inbox=${inbox}
+        linkTo=${linkTo}
         action=${number && onNewChat && html`<${Button} href=${linkTo(number)}>${t("Write to +{number}", {number})}<//>`} />`}
     </div>
     <div class="inbox-bar inbox-status">
@@ -82,9 +83,25 @@ function Rows({list, automatic, more, children}) {
     <${Older} list=${list} automatic=${automatic} label=${more} />`;
 }
 
-/** @param {{inbox: Props["inbox"], action: Children}} props */
-function NothingFound({inbox, action}) {
+/**
+ * NothingFound replaces an empty list. A person who has only unsent messages or an opt-out has no chat, so it looks for those first.
+ * @param {Props & {action: Children}} props
+ */
+function NothingFound({inbox, linkTo, action}) {
+  const others = useGet(/\p{Nd}/u.test(inbox.query) ? "search" : null, {cliente: inbox.client.cliente, query: {q: inbox.query}});
+  /** @type {import("#api").Finding[]} */
+  const found = others.data?.results ?? [];
+  if (found.length) {
+    return html`<ul class="plain">${found.map(({chat}) => html`<li><a class="inbox-row" href=${linkTo(chat)}>
+      <${Avatar} seed=${chat} />
+      <strong class="truncate">${formatPhone(chat)}</strong>
+      <span class="inbox-preview">${t("Open the chat to see what happened.")}</span>
+    </a></li>`)}</ul>`;
+  }
+
   if (inbox.query) {
+    if (others.loading) return html`<${Loading} />`;
+    if (others.error) return html`<${ErrorState} error=${others.error} retry=${others.reload} />`;
     return html`<${Empty} icon="search" title=${t("No results")} action=${action}>
       ${t("Search by name, phone number, message ID, or words of a message.")}
     <//>`;

@@ -104,6 +104,7 @@ export default {
   "Only available on the phone": "Solo disponible en el teléfono",
   "Open chat": "Abrir chat",
   "Open in OpenStreetMap": "Abrir en OpenStreetMap",
+  "Open the chat to see what happened.": "Abre el chat para ver qué pasó.",
   "Opening a chat doesn't send read receipts.": "Abrir un chat no envía confirmaciones de lectura.",
   "Order": "Pedido",
   "Outbox|origin": "Bandeja de salida",
