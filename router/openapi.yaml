@@ -663,6 +663,33 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         5XX: {$ref: "#/components/responses/ProxyError"}
+  /session/outages:
+    get:
+      operationId: listOutages
+      tags: [accounts]
+      summary: List recent outages
+      description: |-
+        Returns the times in which the account wasn't connected, the latest first. They are derived from its latest 100 stored
+        `session.status` events, so a reconnection within 10 seconds isn't listed. This request doesn't start the account.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+      responses:
+        "200":
+          description: The outages.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/OutageList"}
+              example:
+                outages: [{from: "2026-12-26T11:45:38.147Z", to: "2026-12-26T11:51:19.265Z", state: "RECONNECTING", message: null}]
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        5XX: {$ref: "#/components/responses/ProxyError"}
   /session/limits:
     get:
       operationId: getLimits
@@ -7493,6 +7520,7 @@ components:
       properties:
         disabled: {type: integer, description: The number of disabled webhooks., minimum: 0}
         dead: {type: integer, description: The number of dead letters., minimum: 0}
+        has_bot: {type: boolean, description: Present if a webhook has `unless_bot_paused`.}
     AlbumFormItem:
       type: object
       description: An image or video in an album. An item without `file` gets the next uploaded part of `files`.
@@ -8448,6 +8476,7 @@ components:
         possible: {type: boolean, description: "`false` once a feature that `release` would misread has been used."}
         release: {type: string, description: "The latest release that a feature can lock out, such as `1.0`. Later ones can always run."}
         kept: {type: boolean, description: "Whether such features are rejected, because a node has `--keep-rollback`."}
+        fresh: {type: boolean, description: Present if release 1.2 or later has set up the database.}
     Redundancy:
       type: object
       description: The result of the responding node's latest check, which it repeats about every 10 seconds.
@@ -10103,6 +10132,20 @@ components:
           description: The days on which the window opens. Defaults to every day.
           minItems: 1
           items: {type: string, enum: [mon, tue, wed, thu, fri, sat, sun]}
+    OutageList:
+      type: object
+      required: [outages]
+      properties:
+        outages: {type: array, items: {$ref: "#/components/schemas/Outage"}}
+    Outage:
+      type: object
+      description: A time in which an account that had been `READY` wasn't.
+      required: [from, to, state, message]
+      properties:
+        from: {type: string, format: date-time, description: When the outage began.}
+        to: {type: [string, "null"], format: date-time, description: "When the account was `READY` again, or `null` if it isn't yet."}
+        state: {$ref: "#/components/schemas/AccountState"}
+        message: {type: [string, "null"], description: "The cause, if it is known."}
     SendingLimits:
       type: object
       required: [send_pace_ms, outbox_pace_ms, new_chats, quota, lock, checked_at]

@@ -219,3 +219,7 @@ func TestStopShowsWhenTheDeviceWillBeUnlinked(t *testing.T) {
 		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
 }
+
+func (w *fixture) StatusEvents(context.Context, ownership.Cliente, int) ([]account.Event, error) {
+	return nil, nil
+}

@@ -1,6 +1,8 @@
 package endtoend_test
 
 import (
+	"net/http"
+	"net/http/httptest"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -36,7 +38,12 @@ func TestInboxTakesOverFromTheBot(t *testing.T) {
 	b.waitText("chats", "No chat needs a person")
 
 	b.clickButton(`*[@id="bot-pause"]`, "Hand back to the bot")
-	b.run(chromedp.WaitNotPresent("#bot-pause"), chromedp.Click("#pause-bot"), chromedp.Click("dialog [type=submit]"))
+	b.run(chromedp.WaitNotPresent("#bot-pause"), chromedp.WaitNotPresent("#pause-bot"))
+
+	bot := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	t.Cleanup(bot.Close)
+	f.mustDo(f.Nodes()[0], "POST", "/webhooks", c, object{"url": bot.URL, "unless_bot_paused": true}, 201, nil)
+	b.run(chromedp.Click("#pause-bot"), chromedp.Click("dialog [type=submit]"))
 	b.waitText("bot-pause", "The bot is paused")
 }
 

@@ -54,9 +54,14 @@ func TestConsoleShowsAFailingWebhookAndADeadNode(t *testing.T) {
 	b.run(chromedp.WaitVisible(`//*[@id="attention"]//a[@href="#/accounts/51/webhooks" and contains(., "/<i>hook") and contains(., "502")]`))
 	b.waitNoText("attention", "All is well")
 	b.waitNoText("attention", "token=hidden")
+	b.waitNoText("attention", "ccount 51")
 
 	b.run(chromedp.Click(`#attention a[href="#/cluster"]`))
 	b.waitText("health", "it ran no linked accounts")
+	if n := b.count("#health .notice.bad"); n != 0 {
+		t.Errorf("a complete failover has %d red banners, want 0", n)
+	}
+	b.waitNoText("safeguards", "rollback")
 	b.confirmNodeAction(dead, "Dismiss")
 	b.waitText("health", "The cluster is healthy")
 }

@@ -18,6 +18,8 @@ func TestConsoleEditsAPlanAndSuspends(t *testing.T) {
 		"Idempotency-Key: later", "Content-Type: application/json")
 	b := f.browse(n, "/#/accounts/51/plan")
 	b.signIn(ops.APIKey)
+	b.waitText("plan", "7 days (default)")
+	b.waitText("plan", "currently 0 sec")
 
 	b.run(chromedp.Click("#edit-plan"), chromedp.SendKeys("#retention_seconds", "0"), chromedp.SendKeys("#storage_bytes", "500"),
 		chromedp.SendKeys("#min_send_pace_ms", "2.5"))

@@ -339,6 +339,7 @@ func (f *fixture) requestGroupRoutes(n *cluster.Node, c ownership.Cliente) {
 // requestOutboxRoutes requests the routes of the outbox, the opt-out list and the limits.
 func (f *fixture) requestOutboxRoutes(n *cluster.Node, c ownership.Cliente) {
 	f.t.Helper()
+	f.mustDo(n, "GET", "/session/outages", c, nil, 200, nil)
 	f.mustDo(n, "GET", "/session/limits", c, nil, 200, nil)
 	f.mustDo(n, "PATCH", "/session/settings", c, object{
 		"outbox_pace_ms": 0, "new_chats_per_day": 50, "opt_out_keywords": []string{"stop"}, "opt_in_keywords": []string{"start"},

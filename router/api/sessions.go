@@ -29,6 +29,7 @@ func (h *Handler) sessionRoutes() []call.Action {
 		{Name: "sessions", Route: "GET /sessions", Scope: keys.Read, Account: call.NoAccount, Query: "limit cursor state owner invited",
 			Local: h.ListSessions},
 		{Name: "sessions", Route: "GET /session", Scope: keys.Read, Local: h.ShowSession},
+		{Name: "sessions", Route: "GET /session/outages", Scope: keys.Read, Local: h.listOutages},
 		{Name: "start", Route: "POST /session/start", Scope: keys.Control, Number: 10, Flags: command, Owner: h.Command(&account.Start{})},
 		{Name: "stop", Route: "POST /session/stop", Scope: keys.Control, Number: 11, Flags: known,
 			Owner: h.Command(&account.Halt{}), Local: h.ForwardIfExists},
@@ -205,6 +206,7 @@ type Account struct {
 	Storage   account.Storage
 	History   account.HistoryImport
 	LastGap   account.Gap
+	HasBot    bool
 	Retention time.Duration // how long events are kept; 0 means forever
 }
 
@@ -246,8 +248,9 @@ type queueBody struct {
 }
 
 type webhookStatsBody struct {
-	Disabled int `json:"disabled"`
-	Dead     int `json:"dead"` // dead letters
+	Disabled int  `json:"disabled"`
+	Dead     int  `json:"dead"` // dead letters
+	HasBot   bool `json:"has_bot,omitempty"`
 }
 
 // Detail builds the response of GET /session.
@@ -262,7 +265,7 @@ func Detail(a *Account, q account.Queues) call.Response {
 		p.Stage, p.Expires = "code", rest.TimeOrNull(a.QRExpires)
 	}
 	return call.JSON(http.StatusOK, accountDetailBody{
-		accountOf(a), p, queueBody{q.Events, q.Sends}, webhookStatsBody{q.DisabledWebhooks, q.DeadLetters}, storageOf(a.Storage),
+		accountOf(a), p, queueBody{q.Events, q.Sends}, webhookStatsBody{q.DisabledWebhooks, q.DeadLetters, a.HasBot}, storageOf(a.Storage),
 		payload.NewHistoryImport(a.History.At(time.Now())), payload.NewGap(a.LastGap), planOf(a.Plan), int64(a.Retention.Seconds()),
 	})
 }
@@ -280,6 +283,8 @@ type Sessions interface {
 	) (found []Account, next ownership.Cliente, err error)
 	// Get returns an account and its queue lengths. It reports false if the account doesn't exist.
 	Get(ctx context.Context, c ownership.Cliente) (Account, account.Queues, bool, error)
+	// StatusEvents returns an account's latest session.status events, the latest first.
+	StatusEvents(ctx context.Context, c ownership.Cliente, limit int) ([]account.Event, error)
 }
 
 // ListSessions handles GET /sessions.

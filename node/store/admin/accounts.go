@@ -4,6 +4,7 @@ import (
 	"context"
 	_ "embed"
 	"encoding/json"
+	"slices"
 	"time"
 
 	"go.mau.fi/util/dbutil"
@@ -105,6 +106,27 @@ func (a *Accounts) Queues(ctx context.Context, c ownership.Cliente) (q account.Q
 	}
 	q.Events, q.DisabledWebhooks, err = a.webhooks.CountForAccount(ctx, c)
 	return q, err
+}
+
+// HasBot reports whether one of the account's webhooks, or one for all accounts, obeys pauses of the bot.
+func (a *Accounts) HasBot(ctx context.Context, c ownership.Cliente) (bool, error) {
+	all, err := a.webhooks.Webhooks(ctx, []ownership.Cliente{0, c}, nil)
+	return slices.ContainsFunc(all, func(w account.Webhook) bool { return w.UnlessBotPaused }), err
+}
+
+// StatusEvents returns the times and payloads of an account's latest session.status events, the latest first.
+func (a *Accounts) StatusEvents(ctx context.Context, c ownership.Cliente, limit int) ([]account.Event, error) {
+	scan := func(row dbutil.Scannable) (account.Event, error) {
+		var at int64
+		var payload []byte
+		err := row.Scan(&at, &payload)
+		return account.Event{At: database.FromMicros(at), Payload: payload}, err
+	}
+
+	rows, err := a.db.Query(ctx, `SELECT happened_at, payload FROM events
+		WHERE cliente = $1 AND event = 'session.status' ORDER BY sequence DESC LIMIT $2`, int64(c), limit)
+	all, err := dbutil.NewRowIterWithError(rows, scan, err).AsList()
+	return all, a.db.WrapError(err)
 }
 
 // Paired reports whether the account has a device.

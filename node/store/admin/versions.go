@@ -66,6 +66,12 @@ func (v *Versions) Require(ctx context.Context, feature Feature) error {
 	}))
 }
 
+// WasUpgraded reports whether a release before 1.2 has set up the database.
+func (v *Versions) WasUpgraded(ctx context.Context) (upgraded bool, err error) {
+	err = v.db.QueryRow(ctx, "SELECT EXISTS (SELECT 1 FROM birth WHERE id = 1 AND upgraded)").Scan(&upgraded)
+	return upgraded, v.db.WrapError(err)
+}
+
 // checkNodes returns an error unless every node has the feature and allows its first use. Tenants see the errors, so they name no node.
 func (v *Versions) checkNodes(ctx context.Context, feature Feature) error {
 	release := migrations.ReleaseOf(feature.Version)

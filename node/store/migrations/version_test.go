@@ -25,3 +25,14 @@ func TestOnlyTheMinimumVersionKeepsAProgramOut(t *testing.T) {
 		}
 	})
 }
+
+func TestOnlyAnEarlierReleasesDatabaseCountsAsUpgraded(t *testing.T) {
+	t.Parallel()
+	check := func(t *testing.T, s *store.Store, want bool) {
+		if got, err := s.Versions.WasUpgraded(storetest.Context(t)); err != nil || got != want {
+			t.Errorf("got %v, %v; want %v", got, err, want)
+		}
+	}
+	storetest.OnBoth(t, func(t *testing.T, url string) { check(t, storetest.OpenBootstrapped(t, url), false) })
+	storetest.OnUpgraded(t, func(t *testing.T, url string) { check(t, storetest.Open(t, url, "n1"), true) })
+}

@@ -139,8 +139,16 @@ func (a accountLister) Get(ctx context.Context, c ownership.Cliente) (api.Accoun
 	if info.LastGap, err = device.ReadGap(ctx, a.store.DB, c); err != nil {
 		return api.Account{}, account.Queues{}, false, err
 	}
+	if info.HasBot, err = a.store.Accounts.HasBot(ctx, c); err != nil {
+		return api.Account{}, account.Queues{}, false, err
+	}
 	info.History, err = device.ReadHistoryImport(ctx, a.store.DB, c)
 	return info, queues, true, err
+}
+
+// StatusEvents returns an account's latest session.status events, the latest first.
+func (a accountLister) StatusEvents(ctx context.Context, c ownership.Cliente, limit int) ([]account.Event, error) {
+	return a.store.Accounts.StatusEvents(ctx, c, limit)
 }
 
 // describe returns the current state of an account. The stored snapshot is valid only while the session that saved it

@@ -86,6 +86,7 @@ type app struct {
 	binding        *liveness.Binding // binds etcd and the store to each other
 	recovery       localRecovery     // set together with binding
 	identity       identityState
+	isStoreFresh   bool // no earlier release has set up the store
 	leaseMetrics   *liveness.Metrics
 	storeMetrics   *database.Metrics
 	rejectedValues prometheus.Counter // values that the store rejected

@@ -29,7 +29,7 @@ func (a *app) connect(ctx context.Context) error {
 		Help: "Values from WhatsApp, such as names or messages, that the database rejected. Each is skipped and logged."})
 	a.registry.MustRegister(a.rejectedValues)
 	for _, step := range []func(context.Context) error{
-		a.openStore, a.handleCrashReports, a.openEtcd, a.checkEtcd, a.establishSecrets, a.bind, a.watchEtcd,
+		a.openStore, a.readStoreOrigin, a.handleCrashReports, a.openEtcd, a.checkEtcd, a.establishSecrets, a.bind, a.watchEtcd,
 	} {
 		if err := retryDependency(ctx, a.reason, a.opts.Log, a.opts.Timing.Renew, step); err != nil {
 			return err

@@ -10,7 +10,14 @@ import (
 type rollbackInfo struct {
 	Possible bool   `json:"possible"`
 	Release  string `json:"release"`
-	Kept     bool   `json:"kept"` // a node's --keep-rollback keeps it possible
+	Kept     bool   `json:"kept"`            // a node's --keep-rollback keeps it possible
+	Fresh    bool   `json:"fresh,omitempty"` // no earlier release has set up the database
+}
+
+func (a *app) readStoreOrigin(ctx context.Context) error {
+	upgraded, err := a.store.Versions.WasUpgraded(ctx)
+	a.isStoreFresh = !upgraded
+	return err
 }
 
 // rollbackInfo needs no statement, so that /cluster responds during an outage of the database.
@@ -18,6 +25,7 @@ func (a *app) rollbackInfo() *rollbackInfo {
 	info := &rollbackInfo{
 		Possible: a.identity.get().MinVersion < migrations.Version,
 		Release:  migrations.ReleaseOf(migrations.Version - 1),
+		Fresh:    a.isStoreFresh,
 	}
 
 	for _, m := range a.view.Members() {

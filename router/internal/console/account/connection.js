@@ -1,5 +1,5 @@
 // The connection tab: linking a phone, and the details of a linked account.
-import {stateOf} from "../lib/accountstate.js";
+import {reasonText, stateOf} from "../lib/accountstate.js";
 import {formatBytes, formatCount, formatDateTime, formatPhone, formatTime} from "../lib/format.js";
 import {useGet} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
@@ -9,6 +9,7 @@ import {ExpectedPhone} from "./expectedphone.js";
 import {HistoryProgress, LastGap} from "./history.js";
 import {HostedLink} from "./hostedlink.js";
 import {Missing} from "./missing.js";
+import {Outages} from "./outages.js";
 import {Pairing} from "./pairing.js";
 
 /** @typedef {import("#api").AccountDetails} Account */
@@ -20,8 +21,8 @@ export function Connection({me, cliente, query, account, isMissing, changes, ref
   if (isMissing && !query.has("new")) return html`<${Missing} me=${me} cliente=${cliente} />`;
   const isLinking = account ? needsPhone(account) : isMissing;
   return html`
-    ${isLinking && me.may("control") && html`<${ExpectedPhone} cliente=${cliente} lastPhone=${account?.last_phone} />`}
     ${isLinking && html`<${Pairing} me=${me} cliente=${cliente} account=${account} refresh=${refresh} />`}
+    ${isLinking && me.may("control") && html`<${ExpectedPhone} cliente=${cliente} lastPhone=${account?.last_phone} />`}
     ${(isLinking || !me.may("read")) && me.may("control") && html`<${HostedLink} cliente=${cliente} />`}
     ${account && !isLinking && html`<${LastGap} account=${account} />`}
     ${account && !isLinking && html`<${HistoryProgress} account=${account} />`}
@@ -29,6 +30,7 @@ export function Connection({me, cliente, query, account, isMissing, changes, ref
       <${Details} account=${account} />
       <${Usage} cliente=${cliente} account=${account} />
     </div>`}
+    ${(account?.phone || account?.last_phone) && html`<${Outages} cliente=${cliente} />`}
     ${changes.length > 1 && html`<${Card} title=${t("Status changes")} description=${t("Since you opened this account")}>
       <ol id="state-log" class="plain account-changes">
         ${changes.slice(0, -1).map(c => html`<li key=${c.at}><time class="muted">${formatTime(c.at)}</time>${c.text}</li>`)}
@@ -59,7 +61,7 @@ function Details({account: a}) {
     [t("WhatsApp name"), a.name],
     ["LID", a.lid],
     [t("Node"), a.owner],
-    [t("Last error"), a.last_error?.message],
+    [t("Last error"), reasonText(a.last_error?.message ?? "")],
   ]} /><//>`;
 }
 

@@ -1,6 +1,9 @@
 // Spanish translations, keyed by the English text.
 export default {
+  "Messages": "Mensajes",
+  "Cause": "Causa",
   "A real phone can't scan this code, but an emulated one can.": "Un teléfono real no puede escanear este código, pero uno emulado sí.",
+  "A reconnection within 10 seconds isn't listed.": "No se muestran las reconexiones de menos de 10 segundos.",
   "1 hour": "1 hora",
   "24 hours": "24 horas",
   "7 days": "7 días",
@@ -14,11 +17,13 @@ export default {
   "Allow only this number": "Permitir solo este número",
   "Allowed number": "Número permitido",
   "Batches": "Lotes",
+  "Began": "Inicio",
   "Choose before you link: the phone sends them only once.": "Elige antes de vincular: el teléfono los envía una sola vez.",
   "Code confirmed.": "Código confirmado.",
   "Connected since": "Conectada desde",
   "Plan": "Plan",
   "Connection": "Conexión",
+  "Connection lost": "Sin conexión",
   "Continue": "Continuar",
   "Copy it now. It won't be shown again. Anyone who has it can link a phone to this account until {time}.":
     "Cópiala ahora. No se volverá a mostrar. Quien la tenga puede vincular un teléfono a esta cuenta hasta el {time}.",
@@ -28,6 +33,7 @@ export default {
   "Delete {name}?": "¿Eliminar {name}?",
   "Does this code match the one on your phone?": "¿Este código coincide con el de tu teléfono?",
   "Don't import": "No importar",
+  "Duration": "Duración",
   "Earlier messages": "Mensajes anteriores",
   "Enter this code in WhatsApp, under Linked devices > Link a device > Link with phone number instead. Expires in {n} s.":
     "Ingresa el código en Dispositivos vinculados > Vincular un dispositivo > Vincular con el número de teléfono. Vence en {n} s.",
@@ -71,10 +77,12 @@ export default {
   "New chats in 24 hours": "Chats nuevos en 24 horas",
   "New|account": "Nueva",
   "No end date": "Sin fecha de fin",
+  "No outages are recorded.": "No hay interrupciones registradas.",
   "Node": "Nodo",
   "Nothing is sent or received until you start it again. WhatsApp holds incoming messages, but unlinks the account after 30 days.":
     "No enviará ni recibirá nada hasta que la inicies. WhatsApp conserva los mensajes entrantes, pero la desvincula a los 30 días.",
   "Offline since": "Sin conexión desde",
+  "Ongoing": "En curso",
   "Only {phone} can be linked.": "Solo se puede vincular {phone}.",
   "Open WhatsApp on your phone.": "Abre WhatsApp en tu teléfono.",
   "Opt-outs": "Bajas",
@@ -90,6 +98,7 @@ export default {
   "QR code to scan in WhatsApp, under Linked devices": "Código QR para escanear en WhatsApp, en Dispositivos vinculados",
   "Queues and limits": "Colas y límites",
   "Recent messages": "Mensajes recientes",
+  "Recent outages": "Interrupciones recientes",
   "Recovering missed messages. Keep WhatsApp open on the phone.":
     "Recuperando los mensajes perdidos. Mantén WhatsApp abierto en el teléfono.",
   "Refreshes in {n} s": "Se actualiza en {n} s",
@@ -117,6 +126,7 @@ export default {
   "Stays linked until": "Sigue vinculada hasta",
   "Stop account": "Detener cuenta",
   "Stop {name}?": "¿Detener {name}?",
+  "Stopped": "Detenida",
   "Storage": "Almacenamiento",
   "The account can't send or receive until the phone's owner links it again. Webhooks and settings are kept.":
     "La cuenta no podrá enviar ni recibir hasta que el titular vuelva a vincularla. Los webhooks y la configuración se conservan.",

@@ -4,7 +4,7 @@ import {formatPhone} from "../lib/format.js";
 import {useGet} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
-import {Card, Form} from "../lib/ui.js";
+import {Button, Card} from "../lib/ui.js";
 
 /** @param {{cliente: string, lastPhone?: string}} props */
 export function ExpectedPhone({cliente, lastPhone}) {
@@ -21,6 +21,6 @@ export function ExpectedPhone({cliente, lastPhone}) {
     await reload();
   };
   return html`<${Card} id="expected" title=${t("Allowed number")} description=${description}>
-    <${Form} submit=${expected ? t("Allow any number") : t("Allow only this number")} onSubmit=${toggle} />
+    <div><${Button} onClick=${toggle}>${expected ? t("Allow any number") : t("Allow only this number")}<//></div>
   <//>`;
 }

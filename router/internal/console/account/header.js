@@ -97,14 +97,15 @@ export function Problems({cliente, status: {data: account, error}, problems, tab
   const {kind, tone, advice, reason} = stateOf(account);
   const isLinking = kind === "link" && current === "connection";
   const explains = isLinking ? reason : advice || reason; // the connection tab is already the advice
-  if (!explains && !problems.length) return null;
+  const shown = problems.filter(p => p.text && !(p.tab === "inbox" && current === "inbox")); // the inbox has its own count
+  if (!explains && !shown.length) return null;
   const link = kind === "link" && !isLinking && tabs.includes("connection") &&
     html`<${Button} small href=${href("accounts", cliente, "connection")}>${t("Link a phone")}<//>`;
   return html`<${Notice} id="problems" tone=${explains ? tone : "warn"} action=${link}>
     ${explains && html`<p>${advice} ${reason && html`<span class="muted">${reason}</span>`}</p>`}
     <p class="account-problems">
-      ${problems.map(p => tabs.includes(p.tab) && p.tab !== current
-        ? html`<a href=${href("accounts", cliente, p.tab)}>${p.text}</a>` : html`<span>${p.text}</span>`)}
+      ${shown.map(p => tabs.includes(p.tab) && p.tab !== current
+        ? html`<a href=${href("accounts", cliente, p.tab) + (p.query ?? "")}>${p.text}</a>` : html`<span>${p.text}</span>`)}
     </p>
   <//>`;
 }

@@ -2,7 +2,7 @@
 import {stateOf} from "../lib/accountstate.js";
 import {nullOn, request, send} from "../lib/api.js";
 import {Area} from "../lib/area.js";
-import {problemFinder} from "../lib/health.js";
+import {problemsInDetail} from "../lib/health.js";
 import {useGet, useLoad} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useEffect, useState} from "../lib/preact.js";
@@ -13,17 +13,20 @@ import {Connection} from "./connection.js";
 import {Header, Problems} from "./header.js";
 import {offerToRevokeKeys} from "./leftoverkeys.js";
 
-/** Each tab needs one of its scopes. A suspended tenant gets only those with whileSuspended, and a chat-limited key those with perChat. */
+/**
+ * Each tab needs one of its scopes. A suspended tenant gets only those with whileSuspended, and a chat-limited key those with perChat.
+ * A tab with a parent is in a second row below it, unless the key doesn't get the parent.
+ */
 const allTabs = [
   {name: "inbox", label: t("Inbox"), scopes: ["read", "send"], perChat: true},
   {name: "outbox", label: t("Outbox|tab"), scopes: ["read", "send"]},
-  {name: "batches", label: t("Batches"), scopes: ["read"]},
-  {name: "optouts", label: t("Opt-outs"), scopes: ["read"], whileSuspended: true},
+  {name: "batches", label: t("Batches"), parent: "outbox", scopes: ["read"]},
+  {name: "optouts", label: t("Opt-outs"), parent: "outbox", scopes: ["read"], whileSuspended: true},
   {name: "usage", label: t("Usage"), scopes: ["read"]},
   {name: "api", label: "API", scopes: ["read", "send"], perChat: true},
   {name: "webhooks", label: t("Webhooks"), scopes: ["webhooks"]},
   {name: "settings", label: t("Settings|tab"), scopes: ["control"]},
-  {name: "plan", label: t("Plan"), scopes: ["read"], whileSuspended: true},
+  {name: "plan", label: t("Plan"), parent: "usage", scopes: ["read"], whileSuspended: true},
   {name: "connection", label: t("Connection"), scopes: ["read", "control"]},
 ];
 
@@ -39,7 +42,7 @@ export default function Account({me, cliente, path: [name, ...path], query}) {
   const overview = useGet(mayRead && !isLockedOut && !me.isChatLimited ? "overview" : null, {cliente, query: {limit: 500}, every: 5000});
   const [isDeleting, setDeleting] = useState(false);
   const account = status.data ?? null, isMissing = mayRead && status.data === null;
-  const problems = account ? problemFinder(overview.data?.attention)(account) : [];
+  const problems = account ? problemsInDetail(account, overview.data?.attention) : [];
   const changes = useChanges(account);
 
   const tabs = allTabs.filter(tab => tab.scopes.some(me.may) && (!me.isChatLimited || tab.perChat))
@@ -87,10 +90,23 @@ export default function Account({me, cliente, path: [name, ...path], query}) {
       <${Header} me=${me} cliente=${cliente} status=${status} problems=${problems} refresh=${refresh} onDelete=${remove} />
       ${account?.suspended && html`<${SuspendedBanner} me=${me} cliente=${cliente} />`}
       <${Problems} cliente=${cliente} status=${status} problems=${problems} tabs=${tabs.map(tab => tab.name)} current=${name} />
-      <${Tabs} label=${t("Account")} tabs=${tabs.map(tab => (
-        {id: `tab-${tab.name}`, href: href("accounts", cliente, tab.name), label: tab.label, current: tab === current}))} />
+      <${TabRows} cliente=${cliente} tabs=${tabs} current=${current} />
     </div>
     ${content()}`;
+}
+
+/** @param {{cliente: string, tabs: typeof allTabs, current?: (typeof allTabs)[number]}} props */
+function TabRows({cliente, tabs, current}) {
+  const topOf = (/** @type {typeof current} */ tab) => tabs.find(other => other.name === tab?.parent) ?? tab;
+  const linkOf = (/** @type {(typeof tabs)[number]} */ tab) => ({href: href("accounts", cliente, tab.name), label: tab.label});
+  const open = topOf(current);
+
+  const first = tabs.filter(tab => topOf(tab) === tab).map(tab => ({...linkOf(tab), id: `tab-${tab.name}`, current: tab === open}));
+  const second = tabs.filter(tab => topOf(tab) === open).map(tab => ({
+    ...linkOf(tab), current: tab === current, ...tab === open ? {label: t("Messages")} : {id: `tab-${tab.name}`},
+  }));
+  return html`<${Tabs} label=${t("Account")} tabs=${first} />
+    ${second.length > 1 && html`<div class="account-subtabs"><${Tabs} label=${open?.label} tabs=${second} /></div>`}`;
 }
 
 /**

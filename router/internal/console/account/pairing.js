@@ -13,22 +13,24 @@ export function Pairing({me, cliente, account, refresh}) {
   const [round, setRound] = useState(0); // rises when the codes on the page have become invalid
   const progress = account?.pairing;
   const needsPasskey = progress?.method === "passkey" && progress.stage !== "none";
+  const history = me.may("control") &&
+    html`<${HistoryChoice} cliente=${cliente} account=${account} onNewCodes=${() => setRound(n => n + 1)} />`;
   return html`<${Card} id="link" title=${t("Link a phone")}>
-    ${!needsPasskey && me.may("control") &&
-      html`<${HistoryChoice} cliente=${cliente} account=${account} onNewCodes=${() => setRound(n => n + 1)} />`}
-    ${needsPasskey ? html`<${Passkey} me=${me} cliente=${cliente} refresh=${refresh} />` : html`<div key=${round} class="account-pairing">
-      <${QRCode} cliente=${cliente} refresh=${refresh} />
+    ${needsPasskey ? html`<${Passkey} me=${me} cliente=${cliente} refresh=${refresh} />` : html`<div class="account-pairing">
+      <${QRCode} key=${round} cliente=${cliente} refresh=${refresh} />
       ${me.isEmulated ? html`<div class="stack">
+        ${history}
         <p>${t("A real phone can't scan this code, but an emulated one can.")}</p>
         ${me.may("control") && html`<div><${LinkButton} cliente=${cliente} /></div>`}
       </div>` : html`<div class="stack">
+        ${history}
         <h3>${t("Scan the QR code")}</h3>
         <ol class="account-steps">
           <li>${t("Open WhatsApp on your phone.")}</li>
           <li>${t("Go to Settings > Linked devices > Link a device.")}</li>
           <li>${t("Point your phone's camera at the QR code.")}</li>
         </ol>
-        ${me.may("control") && html`<${PairingCode} cliente=${cliente} />`}
+        ${me.may("control") && html`<${PairingCode} key=${round} cliente=${cliente} />`}
       </div>`}
     </div>`}
   <//>`;

@@ -1,4 +1,5 @@
 // The audit log: who changed what, newest first.
+import {useAccountNames} from "../lib/accountnames.js";
 import {formatExact, formatTime} from "../lib/format.js";
 import {useDebounced, usePages} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
@@ -29,11 +30,13 @@ export default function Audit({query}) {
 /** @param {{cliente: string, keyName: string}} props */
 function Entries({cliente, keyName}) {
   const log = usePages("audit", "acts", {cliente: cliente || undefined, query: {key: keyName}, every: 10_000});
+  const names = useAccountNames(log.items.flatMap(e => e.cliente_id ?? []));
   const [selected, select] = useState(/** @type {Entry | null} */ (null));
   /** @type {import("../lib/table.js").Column<Entry>[]} */
   const columns = [
     {title: t("Action"), cell: actionOf},
-    {title: t("Account"), cell: e => e.cliente_id ? html`<a href=${href("accounts", e.cliente_id)}>${e.cliente_id}</a>` : none},
+    {title: t("Account"), cell: e => e.cliente_id
+      ? html`<a href=${href("accounts", e.cliente_id)}>${e.cliente_id}</a> <bdi>${names.get(e.cliente_id)}</bdi>` : none},
     {title: t("API key"), cell: callerOf},
     {title: t("IP address"), class: "wide-only", cell: e => html`<span class="mono muted break">${e.from}</span>`},
     {title: t("Time"), class: "nowrap", cell: e => html`<${Time} value=${e.at} format=${formatTime} />`},

@@ -1,5 +1,6 @@
 // The Spanish texts of the cluster view.
 export default {
+  "Safeguards": "Protecciones",
   "A backup was restored, or --store points to a former primary. Correct --store, or accept the backup.":
     "Se restauró una copia de seguridad o --store apunta a un primario anterior. Corrige --store o acepta la copia.",
   "A feature that needs a later release has been used. The audit log shows which.":
@@ -57,6 +58,7 @@ export default {
     "Lee el registro del contenedor de copias y revisa el bucket y el espacio libre del volumen.",
   "Redundancy is lost": "Se perdió la redundancia",
   "Redundancy is unknown.": "Se desconoce si hay redundancia.",
+  "Redundancy needs attention.": "La redundancia requiere atención.",
   "Repair etcd. The log and /cluster show the cause.": "Repara etcd. El registro y /cluster muestran la causa.",
   "Requests for new accounts return 503 immediately. The node retries at least every 5 s.":
     "Las solicitudes de cuentas nuevas reciben un 503 de inmediato. El nodo reintenta al menos cada 5 s.",

@@ -3,7 +3,7 @@ import {hasStatus, messageOf, request} from "../lib/api.js";
 import {formatCount, formatDateTime} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
-import {ErrorState, Loading, Notice, PageHeader} from "../lib/ui.js";
+import {Card, ErrorState, Loading, Notice, PageHeader} from "../lib/ui.js";
 import {Activity} from "./activity.js";
 import {titleOf} from "./findings.js";
 import {Nodes, rowsOf} from "./nodes.js";
@@ -39,8 +39,8 @@ export default function ClusterView() {
   return html`${header}
     <${Health} status=${data} isStale=${isStale} />
     <${Nodes} rows=${rows} self=${data.cluster.self.name} isStale=${isStale} reload=${reload} />
-    ${!isStale && data.cluster.rollback && html`<${Rollback} rollback=${data.cluster.rollback} />`}
-    <${Activity} entries=${data.cluster.activity} />`;
+    <${Activity} entries=${data.cluster.activity} />
+    ${!isStale && html`<${Safeguards} cluster=${data.cluster} />`}`;
 }
 
 /** @param {{status: Status, isStale: boolean}} props */
@@ -53,13 +53,15 @@ function Health({status: {cluster, missing, missingError}, isStale}) {
       ${t("This node isn't responding, so what you see may be out of date.")}
     <//>`}
     ${missingError && !isStale && html`<${Notice} tone="warn" title=${t("Can't check for missing nodes.")}>${missingError}<//>`}
-    ${problems.map(p => html`<${Notice} key=${p.title} tone="bad" title=${p.title}><p>${p.advice}</p><${Causes} causes=${p.causes} /><//>`)}
+    ${problems.map(p => html`<${Notice} key=${p.title} tone=${p.isRecovered ? "warn" : "bad"} title=${p.title}>
+      <p>${p.advice}</p><${Causes} causes=${p.causes} />
+    <//>`)}
     ${!isStale && !missingError && !problems.length && html`<${Notice} tone="good" title=${t("The cluster is healthy.")}>
       ${t("Nodes: {nodes}. Running accounts: {accounts}.", {nodes: cluster.nodes.length, accounts})}
     <//>`}
     ${notices.map(f => html`<${Notice} key=${f.node + f.message} title=${titleOf(f)}><${Causes} causes=${[f.message]} /><//>`)}
-    ${!isStale && cluster.redundancy && html`<${Redundancy} report=${cluster.redundancy} />`}
-    ${!isStale && cluster.backup && html`<${Backup} backup=${cluster.backup} />`}
+    ${!isStale && cluster.redundancy?.survives_machine_loss && cluster.redundancy.problems.length > 0 &&
+      html`<${Notice} tone="warn" title=${t("Redundancy needs attention.")}><${Causes} causes=${cluster.redundancy.problems} /><//>`}
   </div>`;
 }
 
@@ -68,24 +70,36 @@ function Causes({causes}) {
   return causes?.length ? html`<ul class="cluster-causes" lang="en">${causes.map(text => html`<li>${text}</li>`)}</ul>` : null;
 }
 
-/** Redundancy shows the verdict, unless problemsOf has reported it. @param {{report: import("#api").Redundancy}} props */
+/** Safeguards shows what the cluster could recover from. @param {{cluster: Status["cluster"]}} props */
+function Safeguards({cluster: {redundancy, backup, rollback}}) {
+  return html`<${Card} id="safeguards" title=${t("Safeguards")}><div class="stack">
+    ${redundancy && html`<${Redundancy} report=${redundancy} />`}
+    ${backup && html`<${Backup} backup=${backup} />`}
+    ${rollback && (!rollback.fresh || rollback.kept) && html`<${Rollback} rollback=${rollback} />`}
+  </div><//>`;
+}
+
+/** @param {{title: string, children?: Children}} props */
+function Safeguard({title, children}) {
+  return html`<div><strong>${title}</strong><div class="muted">${children}</div></div>`;
+}
+
+/** Redundancy shows the verdict, and the causes that Health leaves out. @param {{report: import("#api").Redundancy}} props */
 function Redundancy({report: {survives_machine_loss: survives, expected, problems}}) {
   const details = html`<${Causes} causes=${problems} />`;
   if (survives === null) {
-    return html`<${Notice} title=${t("Redundancy is unknown.")}>
+    return html`<${Safeguard} title=${t("Redundancy is unknown.")}>
       ${t("The database hides its replication, or this node is starting.")}${details}
     <//>`;
   }
-  if (survives) {
-    return html`<${Notice} tone=${problems.length ? "warn" : "good"} title=${t("The cluster can lose any one machine.")}>${details}<//>`;
-  }
-  return expected ? null : html`<${Notice} title=${t("This setup wouldn't survive the loss of a machine.")}>${details}<//>`;
+  if (survives) return html`<${Safeguard} title=${t("The cluster can lose any one machine.")} />`;
+  return html`<${Safeguard} title=${t("This setup wouldn't survive the loss of a machine.")}>${!expected && details}<//>`;
 }
 
 /** @param {{backup: import("#api").Backup}} props */
 function Backup({backup: {good_at: good, verified_at: verified, not_verified: skipped}}) {
   const title = good ? t("Last good backup: {time}.", {time: formatDateTime(good)}) : t("There is no good backup yet.");
-  return html`<${Notice} title=${title}>
+  return html`<${Safeguard} title=${title}>
     ${verified ? t("Last trial restore: {time}", {time: formatDateTime(verified)}) : t("No trial restore has succeeded yet.")}
     <${Causes} causes=${skipped ? [`Not verified: ${skipped}`] : []} />
   <//>`;
@@ -94,11 +108,11 @@ function Backup({backup: {good_at: good, verified_at: verified, not_verified: sk
 /** @param {{rollback: import("#api").Rollback}} props */
 function Rollback({rollback: {possible, release, kept}}) {
   if (!possible) {
-    return html`<${Notice} title=${t("A rollback to {release} is no longer possible.", {release})}>
+    return html`<${Safeguard} title=${t("A rollback to {release} is no longer possible.", {release})}>
       ${t("A feature that needs a later release has been used. The audit log shows which.")}
     <//>`;
   }
-  return html`<${Notice} title=${t("A rollback to {release} is possible.", {release})}>
+  return html`<${Safeguard} title=${t("A rollback to {release} is possible.", {release})}>
     ${kept
       ? t("Features that would prevent it are rejected until all nodes run without --keep-rollback.")
       : t("Using a feature that needs a later release ends that. To reject such features, start the nodes with --keep-rollback.")}

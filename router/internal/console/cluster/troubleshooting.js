@@ -34,13 +34,14 @@ const troubles = [
 /**
  * problemsOf returns the cluster's problems with advice, starting with the nodes that are down. Notices aren't problems.
  * @param {import("./status.js").Cluster | null | undefined} cluster @param {import("#api").MissingNode[]} missing
- * @returns {{title: string, advice: string, since?: string, causes?: string[]}[]}
+ * @returns {{title: string, advice: string, since?: string, causes?: string[], isRecovered?: boolean}[]}
  */
 export function problemsOf(cluster, missing) {
   /** @param {string} node @param {string} [since] */
   function down(node, since) {
     const last = cluster?.activity?.find(e => e.node === node);
-    return {title: t("{node} is down", {node}), advice: last?.recovery ? `${describe(last)}.` : advice.down, since};
+    const isRecovered = last?.recovery && last.recovery.back === last.recovery.accounts;
+    return {title: t("{node} is down", {node}), advice: last?.recovery ? `${describe(last)}.` : advice.down, since, isRecovered};
   }
 
   /** @type {ReturnType<typeof problemsOf>} */

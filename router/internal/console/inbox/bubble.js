@@ -127,7 +127,7 @@ function Content({message: m, quoted, isTarget, context}) {
       html`<small class="inbox-note"><${Icon} name="alert" /> ${t("Only the phone can show the latest edit.")}</small>`}
     ${m.reply_to && html`<${Quote} quote=${m.reply_to} quoted=${quoted} context=${context} />`}
     ${m.media && html`<${Attachment} client=${context.client} message=${m} media=${m.media} />`}
-    <${Cards} message=${m} linkTo=${context.linkTo} nameOf=${context.nameOf} />
+    <${Cards} message=${m} cliente=${context.client.cliente} linkTo=${context.linkTo} nameOf=${context.nameOf} />
     ${text && html`<${RichText} text=${text} mentioned=${mentioned} open=${isTarget} />`}
     ${m.buttons && html`<${Buttons} buttons=${m.buttons} />`}`;
 }

@@ -1,8 +1,9 @@
 // The structured content of messages: places, contacts, polls, and what businesses and their customers send.
+import {request} from "../lib/api.js";
 import {formatCount, formatDateTime, formatPhone} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
-import {html} from "../lib/preact.js";
-import {Icon} from "../lib/ui.js";
+import {html, useState} from "../lib/preact.js";
+import {Button, Icon} from "../lib/ui.js";
 import {fieldKind} from "./labels.js";
 import {WebLink} from "./richtext.js";
 import {webAddress} from "./text.js";
@@ -42,9 +43,9 @@ function answersOf(json) {
 
 /**
  * Cards shows the content that goes above a message's text.
- * @param {{message: Message, linkTo: (address: string) => string, nameOf: (jid: string) => string}} props
+ * @param {{message: Message, cliente: string, linkTo: (address: string) => string, nameOf: (jid: string) => string}} props
  */
-export function Cards({message, linkTo, nameOf}) {
+export function Cards({message, cliente, linkTo, nameOf}) {
   const {referral, link_preview: preview, location, contacts, poll, choice, form, order, product, payment, event, invite} = message;
   const point = location && `${location.latitude}, ${location.longitude}`;
   const map = location && `https://www.openstreetmap.org/?mlat=${location.latitude}&mlon=${location.longitude}&zoom=16`;
@@ -65,7 +66,9 @@ export function Cards({message, linkTo, nameOf}) {
     ${choice && html`<${Panel} kind=${fieldKind("choice")} title=${choice.title} lines=${[choice.description]} />`}
     ${form && html`<${Panel} kind=${fieldKind("form")} lines=${answersOf(form.response_json)} />`}
     ${order && html`<${Panel} kind=${fieldKind("order")} title=${order.title}
-      lines=${[t("Items: {n}", {n: formatCount(order.item_count)}), priceOf(order)]} />`}
+      lines=${[t("Items: {n}", {n: formatCount(order.item_count)}), priceOf(order)]}>
+      <${CartItems} message=${message} cliente=${cliente} />
+    <//>`}
     ${product && html`<${Panel} kind=${fieldKind("product")} title=${product.title}
       lines=${[product.description, priceOf(product), hostLink(product.url)]} />`}
     ${payment && html`<${Panel} kind=${fieldKind("payment")} title=${priceOf(payment)} />`}
@@ -73,6 +76,18 @@ export function Cards({message, linkTo, nameOf}) {
       lines=${[event.canceled && t("This event was canceled."), times, event.description, hostLink(event.link)]} />`}
     ${invite && html`<${Panel} kind=${fieldKind("invite")} title=${invite.name}
       lines=${[invite.expires_at && t("Valid until {time}", {time: formatDateTime(invite.expires_at)})]} />`}`;
+}
+
+/** CartItems waits for a click, because the node has to ask WhatsApp. @param {{message: Message, cliente: string}} props */
+function CartItems({message: {id, chat}, cliente}) {
+  const [order, setOrder] = useState(/** @type {import("#api").Order | null} */ (null));
+  const load = async () => setOrder(await request("GET", `messages/${encodeURIComponent(id)}/order`, {cliente, query: {chat}}));
+  if (!order) return html`<${Button} small onClick=${load}>${t("Show items")}<//>`;
+
+  return html`<ul class="plain">${order.items.map(item => html`<li>
+    ${formatCount(item.quantity)} × <bdi>${item.name}</bdi>
+    ${item.amount !== undefined && html` <span class="muted">${t("{price} each", {price: priceOf(item) || ""})}</span>`}
+  </li>`)}</ul>`;
 }
 
 /** @param {{option: string, votes: Message["poll_votes"], nameOf: (jid: string) => string}} props */

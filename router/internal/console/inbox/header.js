@@ -5,15 +5,24 @@ import {html, useState} from "../lib/preact.js";
 import {Avatar, Button, Checkbox, confirm, Dialog, Form, Menu, Notice} from "../lib/ui.js";
 import {isGroup, phoneOf} from "./addresses.js";
 import {chatTitle, numberOf} from "./labels.js";
+import {NameDialog, personCommands} from "./person.js";
 
 /** @import {Props} from "./thread.js" */
 
 /** @param {Props} props */
-export function Header({inbox, conversation, maySend, linkTo}) {
+export function Header(props) {
+  const {inbox, conversation, account, maySend, linkTo} = props;
   const {address, chat, canOptOut, optOut} = conversation;
   const group = isGroup(address);
   const unread = chat?.unread ?? 0;
   const [isPausing, setPausing] = useState(false);
+  const [isNaming, setNaming] = useState(false);
+
+  // A bot that reads the event stream has no webhook, so the menu offers the pause wherever a program has written.
+  const mayPause = maySend && chat && !chat.bot_paused_until;
+  const hasBot = account?.webhooks?.has_bot;
+  const mayHaveBot = !hasBot && conversation.messages.items.some(m => m.origin === "api");
+
   const addOptOut = () => confirm({
     title: t("Add {name} to the opt-out list?", {name: chatTitle(address, chat)}), action: t("Add opt-out"),
     text: t("The account will stop sending messages to this person."), run: () => inbox.addOptOut(conversation),
@@ -29,11 +38,15 @@ export function Header({inbox, conversation, maySend, linkTo}) {
     ${maySend && html`
       ${unread > 0 && html`<${Button} small icon="checks" label=${t("Mark as read")} onClick=${() => inbox.markRead(conversation)}
         title=${t("Sends read receipts. Unread messages: {n}", {n: formatCount(unread)})}><span>${t("Mark as read")}</span><//>`}
-      ${chat && !chat.bot_paused_until && html`<${Button} id="pause-bot" small icon="pause" label=${t("Pause the bot")}
-        onClick=${() => setPausing(true)}><span>${t("Pause the bot")}</span><//>`}
-      <${Menu} id="chat-menu" small label=${t("More actions for this chat")}
-        items=${[canOptOut && !optOut && {label: t("Add opt-out"), icon: "ban", onSelect: addOptOut}]} />`}
+      ${mayPause && hasBot && html`<${Button} id="pause-bot" small icon="pause" label=${t("Pause the bot")}
+        onClick=${() => setPausing(true)}><span>${t("Pause the bot")}</span><//>`}`}
+    <${Menu} id="chat-menu" small label=${t("More actions for this chat")} items=${[
+      mayPause && mayHaveBot && {label: t("Pause the bot"), icon: "pause", onSelect: () => setPausing(true)},
+      maySend && canOptOut && !optOut && {label: t("Add opt-out"), icon: "ban", onSelect: addOptOut},
+      ...personCommands(props, () => setNaming(true)),
+    ]} />
   </header>
+  ${isNaming && html`<${NameDialog} ...${props} onClose=${() => setNaming(false)} />`}
   ${isPausing && html`<${PauseDialog} inbox=${inbox} conversation=${conversation} onClose=${() => setPausing(false)} />`}`;
 }
 

@@ -75,7 +75,7 @@ function Panes({inbox, me, cliente, account, query, path: [address = "", message
   }
   return html`<div class="inbox fill ${conversation ? "open" : ""}" id="inbox">
     <${ChatList} me=${me} inbox=${inbox} linkTo=${linkTo} stream=${stream} messageID=${messageID} onNewChat=${ask} />
-    ${conversation ? html`<${Thread} key=${conversation.address} inbox=${inbox} conversation=${conversation} linkTo=${linkTo}
+    ${conversation ? html`<${Thread} key=${conversation.address} me=${me} inbox=${inbox} conversation=${conversation} linkTo=${linkTo}
       messageID=${address === conversation.address ? messageID : ""} account=${account} maySend=${maySend}
       detailsID=${address === conversation.address && query.get("message") || ""}
       mayPlayContact=${maySend && me.isEmulated && !me.isChatLimited} />` : html`

@@ -20,6 +20,7 @@ import {placeItems, profileNames, timeline} from "./timeline.js";
 
 /**
  * @typedef {object} Props
+ * @property {Me} me
  * @property {import("./state.js").Inbox} inbox
  * @property {Conversation} conversation
  * @property {string} messageID The message that the URL points to, or "".

@@ -1,5 +1,5 @@
 // Names, labels and advice for accounts and their states.
-import {formatDate, formatTime, sentence} from "./format.js";
+import {formatDate, formatPhone, formatTime, sentence, withoutRoutes} from "./format.js";
 import {t} from "./i18n.js";
 
 /** @typedef {import("#api").Account} Account */
@@ -45,8 +45,17 @@ const codes = {
 
 export const holdAdvice = t("No account connects and no webhook is called until an operator runs session-manager resume.");
 
-/** reasonText formats a reason that a node gives in English, and translates the most common one. @param {string} reason */
-export const reasonText = reason => reason === "the phone removed this device" ? t("The phone removed this device") : sentence(reason);
+/** The most common reasons, by how they start. @type {[string, string][]} */
+const reasons = [
+  ["the phone removed this device", t("The phone removed this device")],
+  ["402:", t("WhatsApp has banned this number temporarily.")],
+  ["403:", t("Check the phone to see why WhatsApp has locked the number.")],
+  ["406:", t("Contact WhatsApp support about the ban.")],
+];
+
+/** reasonText words a node's reason for people. A rare one stays in English. @param {string} reason */
+export const reasonText = reason =>
+  reasons.find(([start]) => reason.startsWith(start))?.[1] ?? sentence(withoutRoutes(reason).replace(/^\d{3}: /, ""));
 
 /** @param {string} until */
 export const banText = until => t("Banned until {time}", {time: formatTime(until)});
@@ -74,5 +83,6 @@ export function stateOf({state, desired, linked_until: until, banned_until: banE
   return {kind, tone, label, reason: reasonText(restriction?.reason ?? error?.message ?? ""), advice: codes[error?.code ?? ""] ?? advice};
 }
 
-/** nameOf returns an account's label, or else its WhatsApp name or its ID. @param {Partial<Account>} account */
-export const nameOf = account => account.label || account.name || t("Account {n}", {n: account.cliente_id});
+/** nameOf returns an account's label, or else its WhatsApp name, its number or its ID. @param {Partial<Account>} account */
+export const nameOf = account =>
+  account.label || account.name || formatPhone(account.phone ?? account.last_phone) || t("Account {n}", {n: account.cliente_id});

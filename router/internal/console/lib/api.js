@@ -1,4 +1,5 @@
 // A client for the public API of the node that served the page.
+import {withoutRoutes} from "./format.js";
 import {t} from "./i18n.js";
 
 // Paths are resolved against this module's URL, so that the console also works behind a proxy that adds a path prefix.
@@ -31,7 +32,7 @@ export const isSignOut = e => e.key === storageKey && e.oldValue === key;
 export class ApiError extends Error {
   /** @param {string} message @param {number} status @param {{code?: string, retryable?: boolean}} [body] */
   constructor(message, status, body = {}) {
-    super(message);
+    super(withoutRoutes(message));
     this.status = status;
     this.code = body.code ?? "";
     this.retryable = body.retryable ?? status === 0;
@@ -115,7 +116,12 @@ export const sleep = (ms, signal) => new Promise(resolve => {
 
 /** save downloads a response as a file. @param {string} filename @param {Parameters<typeof download>} args */
 export async function save(filename, ...args) {
-  const url = URL.createObjectURL(await download(...args));
+  saveBlob(filename, await download(...args));
+}
+
+/** @param {string} filename @param {Blob} blob */
+export function saveBlob(filename, blob) {
+  const url = URL.createObjectURL(blob);
   Object.assign(document.createElement("a"), {href: url, download: filename}).click();
   setTimeout(() => URL.revokeObjectURL(url), 60_000); // the browser reads the file after the click has returned
 }

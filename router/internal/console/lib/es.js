@@ -1,5 +1,7 @@
 // Spanish translations, keyed by the English text.
 export default {
+  "Messages failed in the last 24 hours": "Fallaron mensajes en las últimas 24 horas",
+  "Messages may be missing": "Puede que falten mensajes",
   "(optional)": "(opcional)",
   "1 webhook is failing": "1 webhook está fallando",
   "A backup was restored while the message was due, so it may have arrived.":
@@ -15,6 +17,7 @@ export default {
   "Batches about to expire: {n}": "Lotes por vencer: {n}",
   "Can't reach this node.": "No se puede conectar con este nodo.",
   "Cancel": "Cancelar",
+  "Check the phone to see why WhatsApp has locked the number.": "Revisa el teléfono para saber por qué WhatsApp bloqueó el número.",
   "Check the proxy in this account's settings.": "Revisa el proxy en la configuración de esta cuenta.",
   "Close": "Cerrar",
   "Connected": "Conectada",
@@ -26,6 +29,7 @@ export default {
   "Connected, with problems": "Conectada, con problemas",
   "Connecting": "Conectando",
   "Connection lost": "Sin conexión",
+  "Contact WhatsApp support about the ban.": "Consulta al soporte de WhatsApp sobre el bloqueo.",
   "Copied": "Copiado",
   "Copy": "Copiar",
   "Copy it now. It won't be shown again.": "Copia este valor ahora. No se volverá a mostrar.",
@@ -54,6 +58,7 @@ export default {
   "Paused batches: {n}": "Lotes en pausa: {n}",
   "Reconnecting": "Reconectando",
   "Show more": "Mostrar más",
+  "Someone is waiting for a person": "Alguien espera a una persona",
   "Start this account to send and receive messages.": "Inicia esta cuenta para enviar y recibir mensajes.",
   "Stopped": "Detenida",
   "Storage is full": "El almacenamiento está lleno",
@@ -103,6 +108,7 @@ export default {
   "The original message is unknown or was deleted.": "El mensaje original no se conoce o se eliminó.",
   "The outbox is stuck": "La bandeja de salida está atascada",
   "The phone removed this device": "El teléfono quitó este dispositivo",
+  "The phone seems to be offline": "El teléfono parece estar sin conexión",
   "The recipient has opted out of this account's messages.": "El destinatario se dio de baja de los mensajes de esta cuenta.",
   "The request had a missing or invalid field.": "La solicitud tenía un campo ausente o no válido.",
   "The request or its file took too long to arrive.": "La solicitud o su archivo tardaron demasiado en llegar.",
@@ -136,6 +142,7 @@ export default {
   "WhatsApp doesn't reliably show buttons and lists.": "WhatsApp no muestra botones ni listas de forma fiable.",
   "WhatsApp has banned or locked this number. Restart the account to link it again.":
     "WhatsApp bloqueó o suspendió este número. Reinicia la cuenta para volver a vincularla.",
+  "WhatsApp has banned this number temporarily.": "WhatsApp suspendió este número temporalmente.",
   "WhatsApp has banned this number temporarily. The account will reconnect automatically when the ban ends.":
     "WhatsApp bloqueó este número temporalmente. La cuenta se reconectará automáticamente cuando termine el bloqueo.",
   "WhatsApp has temporarily blocked this account from starting chats.": "WhatsApp bloqueó temporalmente los chats nuevos de esta cuenta.",

@@ -81,3 +81,8 @@ export const formatPhone = address => (address ?? "").replace(/^(\d+)(@s\.whatsa
 
 /** sentence capitalizes one of the node's messages. @param {string} text */
 export const sentence = text => text.replace(/^[a-z]/, first => first.toUpperCase());
+
+/** withoutRoutes replaces a node's advice for programs with what the console's user can do. @param {string} text */
+export const withoutRoutes = text => text
+  .replace(/call `?POST \/session\/(start|restart)`?( to start it)?/, "$1 the account")
+  .replace("until POST /session/restart", "until you restart it");

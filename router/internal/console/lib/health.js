@@ -5,44 +5,56 @@ import {formatCount} from "./format.js";
 import {t} from "./i18n.js";
 
 /** @typedef {import("#api").Account & Partial<import("#api").AccountDetails>} Account */
-/** @typedef {{text: string, tab: string}} Problem A problem, and the account's tab that has its details. */
+/**
+ * @typedef {{text: string, tab: string, query?: string}} Problem A problem, and the account's tab that has its details. The text is empty
+ *   if the account's status says it already.
+ */
 /** @typedef {Partial<import("#api").Attention>} Attention */
 
+/** @param {number} n */
+const failingWebhooks = n =>
+  ({tab: "webhooks", text: n === 1 ? t("1 webhook is failing") : t("{n} webhooks are failing", {n: formatCount(n)})});
+
+/** Each function describes an account's items of one kind. @type {Record<string, (items: any[], a: Account) => Problem | Problem[]>} */
+const descriptions = {
+  restricted_accounts: (_, a) => ({tab: "connection", text: a.state === "READY" ? t("WhatsApp blocks new chats") : ""}),
+  offline_phones: () => ({tab: "connection", text: t("The phone seems to be offline")}),
+  incomplete_gaps: () => ({tab: "connection", text: t("Messages may be missing")}),
+  failing_webhooks: items => failingWebhooks(items.length),
+  missed_events: () => ({tab: "webhooks", text: t("A webhook has missed events")}),
+  stuck_outboxes: () => ({tab: "outbox", text: t("The outbox is stuck")}),
+  paused_outboxes(items) {
+    const n = items.filter(p => p.tag).length;
+    const waits = items.filter(p => !p.tag).map(p => ({tab: "outbox", text: waitOf(p.waiting_for)?.text ?? ""}));
+    return n ? [...waits, {tab: "batches", text: t("Paused batches: {n}", {n: formatCount(n)})}] : waits;
+  },
+  expiring_batches: items => ({tab: "batches", text: t("Batches about to expire: {n}", {n: formatCount(items.length)})}),
+  failed_messages: () => ({tab: "outbox", query: "?state=failed,expired", text: t("Messages failed in the last 24 hours")}),
+  waiting_chats: () => ({tab: "inbox", query: "?needs_person=true", text: t("Someone is waiting for a person")}),
+};
+
 /**
- * problemFinder returns a function that lists an account's problems, other than its connection's.
+ * problemFinder returns a function that lists an account's problems. An account has problems exactly if the overview names it, under
+ * any kind.
  * @param {Attention} [attention]
  * @returns {(account: Account) => Problem[]}
  */
 export function problemFinder(attention = {}) {
-  const [failing, stuck, restricted] = [attention.failing_webhooks, attention.stuck_outboxes, attention.restricted_accounts].map(kind => {
-    const counts = new Map();
-    for (const {cliente_id: id} of kind?.items ?? []) counts.set(id, (counts.get(id) ?? 0) + 1);
-    return counts;
-  });
-  return account => {
-    const id = account.cliente_id, problems = [];
-    const n = failing.get(id) ?? account.webhooks?.disabled; // a key without the webhooks scope learns only about disabled ones
-    if (n) problems.push({tab: "webhooks", text: n === 1 ? t("1 webhook is failing") : t("{n} webhooks are failing", {n: formatCount(n)})});
-    if (attention.missed_events?.items.some(w => w.cliente_id === id)) {
-      problems.push({tab: "webhooks", text: t("A webhook has missed events")});
+  const kinds = Object.entries(attention).map(([kind, list]) => {
+    const byAccount = new Map();
+    for (const item of list?.items ?? []) {
+      if ("cliente_id" in item) byAccount.set(item.cliente_id, [...byAccount.get(item.cliente_id) ?? [], item]);
     }
-    if (stuck.has(id)) problems.push({tab: "outbox", text: t("The outbox is stuck")});
-    problems.push(...outboxProblems(attention, id));
-    if (restricted.has(id) && account.state === "READY") problems.push({tab: "connection", text: t("WhatsApp blocks new chats")});
-    if (account.storage?.full) problems.push({tab: "connection", text: t("Storage is full")});
-    return problems;
-  };
+    return {byAccount, describe: descriptions[kind] ?? (() => ({tab: "connection", text: ""}))};
+  });
+  return a => kinds.flatMap(({byAccount, describe}) => byAccount.has(a.cliente_id) ? describe(byAccount.get(a.cliente_id), a) : []);
 }
 
-/** outboxProblems lists why an account's messages wait or may expire. @param {Attention} attention @param {number} id */
-function outboxProblems(attention, id) {
-  const paused = attention.paused_outboxes?.items.filter(p => p.cliente_id === id) ?? [];
-  const expiring = attention.expiring_batches?.items.filter(p => p.cliente_id === id) ?? [];
-  const batches = paused.filter(p => p.tag);
-
-  const problems = paused.filter(p => !p.tag).map(p => ({tab: "outbox", text: waitOf(p.waiting_for)?.text ?? ""}));
-  if (batches.length) problems.push({tab: "batches", text: t("Paused batches: {n}", {n: formatCount(batches.length)})});
-  if (expiring.length) problems.push({tab: "batches", text: t("Batches about to expire: {n}", {n: formatCount(expiring.length)})});
+/** problemsInDetail adds what only an account's own page can know. @param {Account} account @param {Attention} [attention] */
+export function problemsInDetail(account, attention) {
+  const problems = problemFinder(attention)(account);
+  if (!attention?.failing_webhooks && account.webhooks?.disabled) problems.push(failingWebhooks(account.webhooks.disabled));
+  if (account.storage?.full) problems.push({tab: "connection", text: t("Storage is full")});
   return problems;
 }
 

@@ -1,4 +1,5 @@
 // The list of problems. Each entry links to the view where it can be fixed.
+import {useAccountNames} from "../lib/accountnames.js";
 import {banText, nameOf, reasonText} from "../lib/accountstate.js";
 import {causeOf, waitOf} from "../lib/causes.js";
 import {formatCount, formatTime} from "../lib/format.js";
@@ -28,10 +29,11 @@ function ofAccounts({total, items}, tab, describe) {
   })};
 }
 
-/** @param {import("#api").FailingWebhook} w @returns {Entry} */
-function ofWebhook({id, cliente_id: n, url, reason, since, disabled, ...health}) {
-  const failing = n ? t("A webhook of account {n} is failing", {n}) : t("A webhook for all accounts is failing");
-  const gone = n ? t("A webhook of account {n} was disabled", {n}) : t("A webhook for all accounts was disabled");
+/** @param {import("#api").FailingWebhook & {label?: string}} w @returns {Entry} */
+function ofWebhook({id, cliente_id: n, label, url, reason, since, disabled, ...health}) {
+  const account = n && nameOf({cliente_id: n, label});
+  const failing = n ? t("A webhook of {account} is failing", {account}) : t("A webhook for all accounts is failing");
+  const gone = n ? t("A webhook of {account} was disabled", {account}) : t("A webhook for all accounts was disabled");
   const address = url.replace(/^(\w+:\/\/)[^/]*@/, "$1").replace(/[?#].*/, ""); // credentials don't belong on a dashboard
   const link = n ? href("accounts", String(n), "webhooks") : href("webhooks");
   return {key: id, title: disabled ? gone : failing, detail: [address, reason, heldText(health)].filter(Boolean).join(" · "), since, link};
@@ -39,8 +41,8 @@ function ofWebhook({id, cliente_id: n, url, reason, since, disabled, ...health})
 
 /** @param {import("#api").FailingWebhook} w @returns {Entry} */
 function ofMissedEvents(w) {
-  const n = w.cliente_id;
-  const title = n ? t("A webhook of account {n} has missed events", {n}) : t("A webhook for all accounts has missed events");
+  const account = w.cliente_id && nameOf({...w, cliente_id: w.cliente_id});
+  const title = account ? t("A webhook of {account} has missed events", {account}) : t("A webhook for all accounts has missed events");
   const reason = [
     w.dead && t("Failed events: {n}", {n: formatCount(w.dead)}), w.expired && t("Expired events: {n}", {n: formatCount(w.expired)}),
   ].filter(Boolean).join(" · ");
@@ -75,8 +77,18 @@ function ofFailures({total, items} = {total: 0, items: []}) {
 function ofWaitingChats({total, items} = {total: 0, items: []}) {
   return {total, entries: items.map(w => ({
     key: String(w.cliente_id), link: `${href("accounts", w.cliente_id, "inbox")}?needs_person=true`, detail: "", since: w.since,
-    title: t("Chats of {account} that need a person: {n}", {account: nameOf(w), n: formatCount(w.chats)}),
+    title: w.chats === 1 ? t("A chat of {account} needs a person", {account: nameOf(w)})
+      : t("{n} chats of {account} need a person", {account: nameOf(w), n: formatCount(w.chats)}),
   }))};
+}
+
+/** useNamed gives the items without a label their account's name. @template {object} T @param {T} attention @returns {T} */
+function useNamed(attention) {
+  const named = structuredClone(attention);
+  const unnamed = Object.values(named).flatMap(list => list?.items ?? []).filter(item => item.cliente_id && !item.label);
+  const names = useAccountNames(unnamed.map(item => item.cliente_id));
+  for (const item of unnamed) item.label = names.get(item.cliente_id);
+  return named;
 }
 
 /** groupsOf returns the problems, the most serious first. @param {Problems} a @param {ClusterProblems} cluster @returns {Group[]} */
@@ -85,7 +97,8 @@ function groupsOf(a, cluster) {
   const missed = a.missed_events ?? {total: 0, items: []};
   const unlistedNodes = a.missing_nodes ? a.missing_nodes.total - a.missing_nodes.items.length : 0;
   return [
-    {icon: "server", tone: "bad", action: t("View cluster"), total: cluster.length + unlistedNodes,
+    {icon: "server", tone: cluster.every(p => p.isRecovered) ? "warn" : "bad", action: t("View cluster"),
+      total: cluster.length + unlistedNodes,
       entries: cluster.map(({title, advice, causes = [], since}) =>
         ({key: title, title, detail: advice || causes.join(" "), since, link: href("cluster")}))},
     {icon: "ban", tone: "bad", action: t("View account"),
@@ -120,7 +133,7 @@ function groupsOf(a, cluster) {
 
 /** @param {{attention: Problems, clusterProblems: ClusterProblems, connecting: number, isStale: boolean, error: Error | null}} props */
 export function Attention({attention, clusterProblems, connecting, isStale, error}) {
-  const groups = groupsOf(attention, clusterProblems);
+  const groups = groupsOf(useNamed(attention), clusterProblems);
   const total = groups.reduce((sum, g) => sum + g.total, 0);
   return html`<${Card} id="attention" flush title=${t("Needs attention")}
     actions=${total > 0 && html`<${Badge} tone="bad">${t("Problems: {n}", {n: formatCount(total)})}<//>`}>
@@ -137,7 +150,7 @@ export function Attention({attention, clusterProblems, connecting, isStale, erro
 export function FailingAccountWebhooks() {
   /** @type {Problems | undefined} */
   const attention = useGet("overview", {query: {limit: 500}, every: 5000}).data?.attention;
-  const {total, items} = attention?.failing_webhooks ?? {total: 0, items: []};
+  const {total, items} = useNamed({failing_webhooks: attention?.failing_webhooks}).failing_webhooks ?? {total: 0, items: []};
   const entries = items.filter(w => w.cliente_id).map(ofWebhook);
   if (entries.length === 0) return null;
 

@@ -1,18 +1,18 @@
 // The Spanish texts of the overview.
 export default {
+  "A chat of {account} needs a person": "Un chat de {account} necesita a una persona",
   "The restored database is on hold.": "La base de datos restaurada está en espera.",
   "A webhook for all accounts has missed events": "Un webhook para todas las cuentas no recibió algunos eventos",
   "A webhook for all accounts is failing": "Un webhook para todas las cuentas está fallando",
   "A webhook for all accounts was disabled": "Se desactivó un webhook para todas las cuentas",
-  "A webhook of account {n} has missed events": "Un webhook de la cuenta {n} no recibió algunos eventos",
-  "A webhook of account {n} is failing": "Un webhook de la cuenta {n} está fallando",
-  "A webhook of account {n} was disabled": "Se desactivó un webhook de la cuenta {n}",
+  "A webhook of {account} has missed events": "Un webhook de {account} no recibió algunos eventos",
+  "A webhook of {account} is failing": "Un webhook de {account} está fallando",
+  "A webhook of {account} was disabled": "Se desactivó un webhook de {account}",
   "Accounts by state": "Cuentas por estado",
   "Accounts connecting: {n}": "Cuentas conectándose: {n}",
   "Add an account and link a phone to start sending and receiving messages.":
     "Agrega una cuenta y vincula un teléfono para empezar a enviar y recibir mensajes.",
   "All is well": "Todo está en orden",
-  "Chats of {account} that need a person: {n}": "Chats de {account} que necesitan a una persona: {n}",
   "Check the cluster's status": "Revisa el estado del clúster",
   "Check the phone, or log out and link it again.": "Revisa el teléfono, o cierra la sesión y vuelve a vincularlo.",
   "Expired events: {n}": "Eventos vencidos: {n}",
@@ -73,5 +73,6 @@ export default {
   "View plan": "Ver plan",
   "{account} may have missed messages": "Puede que a {account} le falten mensajes",
   "{account} was unlinked": "Se desvinculó {account}",
+  "{n} chats of {account} need a person": "{n} chats de {account} necesitan a una persona",
   "{n} more like this": "{n} más de este tipo",
 };

@@ -19,8 +19,8 @@ export default {
   "Only operators can change them.": "Solo los operadores pueden cambiarlos.",
   "Your provider sets these limits.": "Tu proveedor define estos límites.",
   "Edit limits": "Editar límites",
-  "Default|limit": "Predeterminado",
   "{name} must be between {min} and {max}.": "{name} debe estar entre {min} y {max}.",
+  "{value} (default)": "{value} (predeterminado)",
   "If the node's storage limit is lower, the oldest delivered messages may be deleted.":
     "Si el límite de almacenamiento del nodo es menor, pueden eliminarse los mensajes entregados más antiguos.",
   "This starts now, and you can't undo it.": "Esto empieza ahora y no se puede deshacer.",
@@ -49,6 +49,9 @@ export default {
   "Account resumed.": "Cuenta reactivada.",
   "No account has this ID, so the suspension applies only to a future one.":
     "Ninguna cuenta tiene este ID, así que la suspensión solo se aplicará a una futura.",
+  "No limit": "Sin límite",
+  "Not set": "Sin definir",
+  "Not set (currently {value})": "Sin definir (ahora {value})",
   "Suspended since {time}": "Suspendida desde el {time}",
   "Not suspended": "No está suspendida",
   "Suspension": "Suspensión",

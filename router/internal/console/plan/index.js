@@ -45,6 +45,7 @@ export default function PlanTab({me, cliente, account, refresh}) {
   const loaded = useGet("session/plan", {cliente, every: 5000});
   const [edited, setEdited] = useState(/** @type {Plan | null} */ (null));
   const isOperator = me.may("operator");
+  const defaults = useDefaults(me, cliente, account, loaded.data);
 
   /** @param {import("#api").UpdatePlanRequest} body @param {string} done */
   async function change(body, done) {
@@ -57,13 +58,31 @@ export default function PlanTab({me, cliente, account, refresh}) {
   const show = plan => html`<div id="plan" class="plan">
     <${Card} title=${t("Limits")} description=${isOperator ? t("Only operators can change them.") : t("Your provider sets these limits.")}
       actions=${isOperator && html`<${Button} id="edit-plan" icon="edit" onClick=${() => setEdited(plan)}>${t("Edit limits")}<//>`}>
-      <${Facts} items=${limits.map(({name, title, format}) => [title, plan[name] ? format(plan[name]) : t("Default|limit")])} />
+      <${Facts} items=${limits.map(({name, title, format}) => [title, plan[name] ? format(plan[name]) : defaults[name]])} />
     <//>
     ${isOperator && html`<${Suspension} cliente=${cliente} account=${account} plan=${plan} change=${change} />`}
   </div>`;
   return html`
     <${Async} of=${loaded}>${show}<//>
     ${edited && html`<${EditLimits} plan=${edited} account=${account} change=${change} onClose=${() => setEdited(null)} />`}`;
+}
+
+/**
+ * useDefaults says what applies in place of each limit that a plan doesn't set.
+ * @param {Me} me @param {string} cliente @param {TabProps["account"]} account @param {Plan} [plan]
+ */
+function useDefaults(me, cliente, account, plan) {
+  const needsPace = !plan?.min_send_pace_ms && account?.state === "READY" && (me.all || !account.suspended);
+  const pace = useGet(needsPace ? "session/limits" : null, {cliente}).data?.send_pace_ms;
+
+  /** @param {number | null | undefined} value @param {Limit["format"]} format */
+  const ofNode = (value, format) => account ? t("{value} (default)", {value: value ? format(value) : t("No limit")}) : t("Not set");
+  return {
+    retention_seconds: ofNode(account?.retention_seconds, formatDuration),
+    storage_bytes: ofNode(account?.storage?.limit_bytes, formatBytes),
+    min_send_pace_ms: pace === undefined ? t("Not set") : t("Not set (currently {value})", {value: formatDuration(pace / 1000)}),
+    max_new_chats_per_day: t("{value} (default)", {value: t("No limit")}),
+  };
 }
 
 /** inputOf returns a limit in the unit of its input. @param {Plan} plan @param {Limit} limit */
