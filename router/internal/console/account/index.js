@@ -1,4 +1,4 @@
-// An account's page: its header and tabs. Most tabs are areas of their own.
+// An account's page: its header and tabs. Each tab is an area of its own.
 import {stateOf} from "../lib/accountstate.js";
 import {nullOn, request, send} from "../lib/api.js";
 import {Area} from "../lib/area.js";
@@ -9,7 +9,6 @@ import {html, useEffect, useState} from "../lib/preact.js";
 import {href, navigate} from "../lib/route.js";
 import {Empty, Loading, Tabs, toast} from "../lib/ui.js";
 import {SuspendedBanner} from "../plan/suspension.js";
-import {Connection} from "./connection.js";
 import {Header, Problems} from "./header.js";
 import {offerToRevokeKeys} from "./leftoverkeys.js";
 
@@ -77,12 +76,11 @@ export default function Account({me, cliente, path: [name, ...path], query}) {
     }
   }
 
-  const props = {me, cliente, path, query, account, refresh};
+  const props = {me, cliente, path, query, account, refresh, isMissing, changes};
   function content() {
     if (!first && isLockedOut) return null;
     if (!first) return html`<${Empty} icon="key" title=${t("Your API key has no scope for this account.")} />`;
     if (status.loading || isDeleting || !current) return html`<${Loading} />`;
-    if (current.name === "connection") return html`<${Connection} ...${props} isMissing=${isMissing} changes=${changes} />`;
     return html`<${Area} key=${current.name} name=${current.name} ...${props} />`;
   }
   return html`
@@ -114,7 +112,7 @@ function TabRows({cliente, tabs, current}) {
  * @param {import("#api").Account | null} account
  */
 function useChanges(account) {
-  const [changes, setChanges] = useState(/** @type {import("./connection.js").Change[]} */ ([]));
+  const [changes, setChanges] = useState(/** @type {import("../connection/index.js").Change[]} */ ([]));
   const state = account && stateOf(account);
   const text = [state?.label, account?.owner && t("on {node}", {node: account.owner}), state?.reason].filter(Boolean).join(" · ");
   useEffect(() => setChanges(older => text ? [{at: Date.now(), text}, ...older.slice(0, 8)] : []), [text]);

@@ -3,7 +3,7 @@ export const language = navigator.language.toLowerCase().startsWith("es") ? "es"
 
 const directories = [
   "lib", "shell", "overview", "cluster", "accounts", "account", "inbox", "outbox", "batches", "optouts", "webhooks", "settings", "keys",
-  "newbatch", "audit", "emulator", "plan", "usage", "sheets", "api", "search",
+  "newbatch", "audit", "emulator", "plan", "usage", "sheets", "api", "search", "connection",
 ];
 
 /** @type {Map<string, string>} */

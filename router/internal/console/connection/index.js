@@ -16,7 +16,7 @@ import {Pairing} from "./pairing.js";
 /** @typedef {{at: number, text: string}} Change */
 
 /** @param {TabProps & {isMissing: boolean, changes: Change[]}} props */
-export function Connection({me, cliente, query, account, isMissing, changes, refresh}) {
+export default function Connection({me, cliente, query, account, isMissing, changes, refresh}) {
   // Requesting a QR code creates the account, which a mistyped URL shouldn't do.
   if (isMissing && !query.has("new")) return html`<${Missing} me=${me} cliente=${cliente} />`;
   const isLinking = account ? needsPhone(account) : isMissing;

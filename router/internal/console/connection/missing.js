@@ -7,7 +7,7 @@ import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
 import {href, navigate} from "../lib/route.js";
 import {Button, Empty, ErrorState, Loading, confirm} from "../lib/ui.js";
-import {offerToRevokeKeys} from "./leftoverkeys.js";
+import {offerToRevokeKeys} from "../account/leftoverkeys.js";
 
 /** @param {{me: Me, cliente: string}} props */
 export function Missing({me, cliente}) {
