@@ -254,6 +254,11 @@ var exemptWrites = map[string]int{
 	"overview.addCountsSQL": 1,
 	"overview.addTotalsSQL": 1,
 
+	// The node that responds records a rejected send, even if the account has no owner.
+	"rejected.putSQL":               1,
+	"rejected.trimSQL":              1,
+	"rejected.Store.resolveAccount": 1,
+
 	// Usage depends only on committed events, and a cursor passes each of them once.
 	"traffic.lockProgressSQL": 1,
 	"traffic.putProgressSQL":  1,
