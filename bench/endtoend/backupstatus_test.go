@@ -18,7 +18,9 @@ func TestConsoleShowsTheBackup(t *testing.T) {
 	f.must(os.WriteFile(filepath.Join(f.Dir(), n.Name(), "backup-status.json"), []byte(status), 0o600))
 
 	b := f.browse(n, "/#/cluster")
-	for _, text := range []string{"backup: S3 is down", "Read the backup container's log", "Last good backup", "Not verified: no room"} {
+	for _, text := range []string{"backup: S3 is down", "Read the backup container's log"} {
 		b.waitText("health", text)
 	}
+	b.waitText("safeguards", "Last good backup")
+	b.waitText("safeguards", "Not verified: no room")
 }

@@ -41,7 +41,7 @@ func TestRedundancyFollowsTheCluster(t *testing.T) {
 	f.must(primary.Set(waitCtx(t), "synchronous_standby_names", "ANY 1 (*)"))
 	b := f.browse(n, "/#/cluster")
 	f.waitBody(0, "/cluster", `"survives_machine_loss":true,"problems":[]`)
-	b.waitText("health", "can lose any one machine")
+	b.waitText("safeguards", "can lose any one machine")
 
 	lost.Kill()
 	f.Etcd[2].Kill()

@@ -107,6 +107,5 @@ func TestConsoleLeadsToTheCausesOfFailures(t *testing.T) {
 
 	b.open("#/overview")
 	b.run(chromedp.Click(`//a[contains(., "View causes")]`))
-	b.waitText("last-failure", "Last cause: ")
 	b.waitText("rejected-sends", "Ends in 9999")
 }

@@ -35,6 +35,7 @@ func TestRejectedSendsAreBounded(t *testing.T) {
 	storetest.OnBoth(t, func(t *testing.T, url string) {
 		s := openWithHashKeys(t, url, []byte("key"))
 		storetest.Acquire(t, s, 5, 10)
+		s.Rejected.Reject(5, account.SendIdentity{}, account.RejectedSend{Code: "RARE"})
 		rejectSend(s, 6, storetest.Ana, "for no account")
 		for i := range 100_000 {
 			rejectSend(s, 5, storetest.Ana, fmt.Sprint(i))
@@ -45,9 +46,9 @@ func TestRejectedSendsAreBounded(t *testing.T) {
 			list, _ := s.Rejected.List(t.Context(), 5, address.Of(storetest.Bea))
 			return len(list) == 1
 		})
-		got := storetest.Column(t, s, "SELECT cliente || ': ' || COUNT(*) FROM rejected_sends GROUP BY cliente")
-		if !slices.Equal(got, []string{"5: 1000"}) {
-			t.Errorf("got the rows %q, want 1000 of account 5", got)
+		got := storetest.Column(t, s, "SELECT cliente || code || ': ' || COUNT(*) FROM rejected_sends GROUP BY cliente, code ORDER BY code")
+		if !slices.Equal(got, []string{"5: 999", "5RARE: 1"}) {
+			t.Errorf("got the rows %q, want 1000 of account 5 with the rare one", got)
 		}
 
 		storetest.Exec(t, s, "DELETE FROM clientes WHERE cliente = 5")

@@ -28,7 +28,7 @@ const (
 // These statements have an index that spans all accounts.
 const (
 	recipientSQL = "SELECT DISTINCT cliente + 0 FROM outbox_items WHERE chat = $1::text AND chat <> ''"
-	rejectedSQL  = "SELECT DISTINCT cliente + 0 FROM rejected_sends WHERE recipient = ANY ($1::text[])"
+	rejectedSQL  = "SELECT DISTINCT cliente + 0 FROM rejected_sends WHERE recipient = ANY ($1::text[]) AND resolved_at + 0 = 0"
 	pairedSQL    = `SELECT lid || '@lid' FROM whatsmeow_lid_map WHERE pn = ANY ($1::text[])
 		UNION ALL SELECT pn || '@s.whatsapp.net' FROM whatsmeow_lid_map WHERE lid = ANY ($2::text[])`
 )

@@ -118,9 +118,11 @@ const (
 			request_id = excluded.request_id, repeats = r.repeats + excluded.repeats, resolved_at = 0,
 			first_at = CASE WHEN excluded.first_at < r.first_at THEN excluded.first_at ELSE r.first_at END,
 			last_at = CASE WHEN excluded.last_at > r.last_at THEN excluded.last_at ELSE r.last_at END`
-	// trimSQL keeps $2 rows of account $1. Resolved ones go first, so that retries of paced sends don't displace real failures.
+	// trimSQL keeps $2 rows of account $1. Resolved ones go first, and then the oldest of the most frequent code, so that one broken
+	// caller doesn't displace all other causes.
 	trimSQL = `DELETE FROM rejected_sends WHERE cliente = $1 AND (request, code) IN (
-		SELECT request, code FROM rejected_sends WHERE cliente = $1 ORDER BY resolved_at > 0, last_at DESC LIMIT $2 OFFSET $2)`
+		SELECT request, code FROM rejected_sends WHERE cliente = $1
+		ORDER BY resolved_at > 0, ROW_NUMBER() OVER (PARTITION BY code ORDER BY last_at DESC) LIMIT $2 OFFSET $2)`
 )
 
 func (s *Store) writeAccount(c ownership.Cliente, list []entry) error {

@@ -12,7 +12,8 @@ import {Async, Card, Table} from "../lib/ui.js";
 function causeOf({state, message}) {
   const {kind, label} = stateOf({state});
   if (kind === "stopped") return t("Stopped");
-  return [kind === "busy" ? t("Connection lost") : label, message && reasonText(message)].filter(Boolean).join(" · ");
+  if (kind === "busy") return message ? reasonText(message) : t("Connection lost");
+  return [label, message && reasonText(message)].filter(Boolean).join(" · ");
 }
 
 /** @type {import("../lib/table.js").Column<Outage>[]} */

@@ -3,7 +3,7 @@ import {sentence} from "../lib/format.js";
 import {useLoad} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
-import {Async, Badge, Button} from "../lib/ui.js";
+import {Async, Badge, Button, toast} from "../lib/ui.js";
 
 /** @import {ChatDelivery as Delivery} from "#api" */
 
@@ -22,13 +22,20 @@ export function Deliveries({client, message}) {
   const loaded = useLoad(() => client.deliveries(message.chat, message.id), [message.id], {every: 3000});
 
   /** @param {Delivery} d */
+  async function resend(d) {
+    await client.resend(d);
+    toast(t("Queued again. If it returns to Failed, the endpoint still rejects it."));
+    await loaded.reload();
+  }
+
+  /** @param {Delivery} d */
   function row(d) {
     const [tone, label, text] = states[d.state];
     const isHeld = !d.active && (d.state === "waiting" || d.state === "retrying");
     return html`<li key=${d.webhook_id}>
       <div class="row">
         <${Badge} tone=${tone}>${label}<//><span class="grow break">${d.url || d.webhook_id}</span>
-        ${d.state === "dead" && html`<${Button} small onClick=${() => client.resend(d).then(loaded.reload)}>${t("Resend")}<//>`}
+        ${d.state === "dead" && html`<${Button} small onClick=${() => resend(d)}>${t("Resend")}<//>`}
       </div>
       <p class="muted break">${d.reason && `${sentence(d.reason)}. `}${isHeld ? t("The webhook is paused or disabled.") : text}</p>
     </li>`;

@@ -135,6 +135,8 @@ export default {
   "Poll": "Encuesta",
   "Previous number": "Número anterior",
   "Product": "Producto",
+  "Queued again. If it returns to Failed, the endpoint still rejects it.":
+    "De nuevo en cola. Si vuelve a fallar, el endpoint aún lo rechaza.",
   "Queued|details": "En cola",
   "Read more": "Leer más",
   "Read|message": "Leído",

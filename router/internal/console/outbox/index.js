@@ -7,7 +7,6 @@ import {t} from "../lib/i18n.js";
 import {html, useEffect, useState} from "../lib/preact.js";
 import {href} from "../lib/route.js";
 import {Async, Button, confirm, Empty, LoadMore, Menu, Notice, SearchInput, Segmented, Table, Time, toast} from "../lib/ui.js";
-import {LastFailure} from "../overview/attention.js";
 import {cancelTag, csvDownloads} from "./commands.js";
 import {RejectedSends} from "./rejected.js";
 import {ScheduleDialog} from "./schedule.js";
@@ -94,7 +93,6 @@ function Items({me, cliente, query, version, schedule}) {
         ${schedule}
       </div>
     </div>
-    ${state === unsent && html`<${LastFailure} cliente=${cliente} />`}
     ${narrowed && html`<${Notice} id="outbox-filter" tone="neutral" title=${t("Showing only: {filter}", {filter: narrowed})}
       action=${html`<${Button} small onClick=${() => setState("")}>${t("Show all")}<//>`}>
       ${followUps[result] && html`<p>${t("People who have answered or opted out aren't listed.")}</p>`}

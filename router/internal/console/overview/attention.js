@@ -7,7 +7,7 @@ import {useGet} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {href} from "../lib/route.js";
-import {Badge, Button, Card, Icon, Notice, Time} from "../lib/ui.js";
+import {Badge, Button, Card, Icon, Time} from "../lib/ui.js";
 import {heldText} from "../webhooks/health.js";
 
 /** @typedef {import("#api").Overview["attention"]} Problems */
@@ -156,14 +156,6 @@ export function FailingAccountWebhooks() {
 
   const group = {icon: "webhook", tone: "warn", action: t("View webhooks"), total: total - items.length + entries.length, entries};
   return html`<${Card} id="account-webhooks" flush title=${t("Needs attention")}><ul class="plain"><${Entries} group=${group} /></ul><//>`;
-}
-
-/** LastFailure shows why an account's last message failed, even if it was a direct send. @param {{cliente: string}} props */
-export function LastFailure({cliente}) {
-  /** @type {Problems | undefined} */
-  const attention = useGet("overview", {cliente, every: 5000}).data?.attention;
-  const [failures] = ofFailures(attention?.failed_messages).entries;
-  return failures ? html`<${Notice} id="last-failure" tone="warn" title=${failures.title}><p>${failures.detail}</p><//>` : null;
 }
 
 /** NoProblems claims no more than the key can see. @param {{attention: Problems, connecting: number}} props */
