@@ -1,6 +1,7 @@
 package router
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -17,7 +18,8 @@ import (
 type fakeFinder struct{}
 
 func (fakeFinder) Find(_ context.Context, q account.FindQuery) ([]account.Finding, error) {
-	chat := address.Phone(q.Text)
+	jids, _ := address.Parse(q.Text) // as the real one does
+	chat := cmp.Or(jids.JID(), address.Phone(q.Text))
 	if q.AllowedChats != nil {
 		if allowed, err := q.AllowedChats(51); !slices.Contains(allowed, chat) {
 			return nil, err
