@@ -21,6 +21,7 @@ func (f *outboxFixture) setPlan(fields object) string {
 
 // openToSuspendedTenants lists the operations about an account that a suspended tenant can still use.
 var openToSuspendedTenants = []string{
+	"GET /rejected-sends",
 	"GET /session", "GET /session/plan", "POST /session/logout", "DELETE /outbox", "DELETE /outbox/{id}",
 	"GET /opt-outs", "POST /opt-outs", "GET /opt-outs/{number}", "PUT /opt-outs/{number}", "DELETE /opt-outs/{number}",
 	"GET /contacts/{number}/data", "DELETE /contacts/{number}/data",

@@ -36,6 +36,7 @@ func TestRejectedSendsAreBounded(t *testing.T) {
 		s := openWithHashKeys(t, url, []byte("key"))
 		storetest.Acquire(t, s, 5, 10)
 		s.Rejected.Reject(5, account.SendIdentity{}, account.RejectedSend{Code: "RARE"})
+		waitRejectedSend(t, s)
 		rejectSend(s, 6, storetest.Ana, "for no account")
 		for i := range 100_000 {
 			rejectSend(s, 5, storetest.Ana, fmt.Sprint(i))

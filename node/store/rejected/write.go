@@ -19,8 +19,8 @@ const (
 	writeBudget = 100 * time.Millisecond
 	// writeTimeout is short because a node that shuts down waits for the last write.
 	writeTimeout = 2 * time.Second
-	// rowsPerWrite keeps a transaction short, because SQLite has only one writer.
-	rowsPerWrite = 100
+	// rowsPerWrite keeps a transaction short, because SQLite has only one writer, and on Postgres each row takes a round trip.
+	rowsPerWrite = 25
 	// maxPending limits the entries that wait on a node, to about 5 MB. Further ones are dropped.
 	maxPending = 10_000
 )
