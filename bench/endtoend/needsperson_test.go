@@ -177,7 +177,7 @@ func TestConsoleOverviewLinksToWaitingChats(t *testing.T) {
 	f.callPerson(f.ana)
 
 	b := f.browse(f.node, "/#/")
-	b.waitText("attention", "that need a person: 1")
+	b.waitText("attention", "needs a person")
 	if b.count(`#attention a[href$="/`+f.c.String()+`/inbox?needs_person=true"]`) != 1 {
 		t.Error("the entry doesn't link to the inbox")
 	}
