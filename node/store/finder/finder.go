@@ -1,8 +1,8 @@
 // Package finder finds a person or a message across accounts.
 //
 // A search has two steps. probes.go looks for every address that the text may mean, with at most one index probe per account, table and
-// address. This file then keeps what each account could find by itself, because a pair of number and LID that only another account knows
-// must not connect anything.
+// address. This file then filters the hits of each account by the pairs of number and LID that it knows, so that a search never reveals
+// a pair from another account.
 package finder
 
 import (
