@@ -48,6 +48,13 @@ func (b browser) waitScript(expression string) {
 	})
 }
 
+// waitReplyCleared waits until the reply box has no text. Unlike a keyboard, chromedp types Enter's line break although the page has
+// canceled the key, and may do so after the reply was sent.
+func (b browser) waitReplyCleared() {
+	b.t.Helper()
+	b.waitScript(`reply.value.trim() === ""`)
+}
+
 // received waits until Ana's phone has a message that matches, and returns it.
 func (b browser) received(match func(m phone.Message) bool) (found phone.Message) {
 	b.t.Helper()
@@ -118,7 +125,7 @@ func TestInboxReadsRepliesAndSearches(t *testing.T) {
 	}
 	f.must(f.Emulator.Read(waitCtx(t), f.ana, phone.ReadRequest{IDs: []string{got.ID}, Type: "read"}))
 	b.run(chromedp.WaitVisible(bubble(got.ID) + ` [aria-label="Read"]`))
-	b.waitScript(`document.getElementById("reply").value === ""`)
+	b.waitReplyCleared()
 	testwait.Eventually(t, "the read receipt after the reply", func() bool { return b.hasReadReceipt(asked) })
 
 	b.run(chromedp.SendKeys("#inbox-search", "AZUC"), chromedp.Click(`//*[@id="chats"]//mark[.="azúc"]`),
@@ -185,7 +192,7 @@ func TestInboxRetriesWithoutDuplicates(t *testing.T) {
 	b.run(chromedp.KeyEvent(kb.Enter))
 	b.waitText("composer", "Too busy")
 	b.run(chromedp.KeyEvent(kb.Enter))
-	b.waitScript(`reply.value === ""`)
+	b.waitReplyCleared()
 
 	file := filepath.Join(t.TempDir(), "notes.txt")
 	f.must(os.WriteFile(file, []byte("Some notes"), 0o600))
@@ -198,7 +205,7 @@ func TestInboxRetriesWithoutDuplicates(t *testing.T) {
 
 	photo := filepath.Join(t.TempDir(), "original.jpg")
 	f.must(os.WriteFile(photo, samples.JPEG(8, 8, 0), 0o600))
-	b.waitScript(`reply.value === ""`)
+	b.waitReplyCleared()
 	b.run(chromedp.SetUploadFiles("#attachment", []string{photo}), chromedp.Click("#composer .checkbox"))
 	b.run(chromedp.SendKeys("#reply", kb.Enter))
 	b.received(func(m phone.Message) bool { return m.File != nil && m.File.Filename == "original.jpg" }) // only documents have names
