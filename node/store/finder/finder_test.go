@@ -114,6 +114,11 @@ func TestFindsWhatEachAccountAndKeyMaySee(t *testing.T) {
 				t.Errorf("%+v: got %q, want %q", c.query, got, c.want)
 			}
 		}
+
+		found, err := s.Finder.Find(t.Context(), query{Text: "1155550001", Among: []ownership.Cliente{3}, Limit: 1})
+		if err != nil || len(found) != 1 || found[0].Chat != ana {
+			t.Errorf("a stranger's national number: got %+v, %v, want the chat %s", found, err, ana)
+		}
 	})
 }
 

@@ -22,7 +22,7 @@ func readings(text, prefix string) []string {
 		if country, ok := numberplan.Country(prefix[:length]); ok {
 			number, _ := numberplan.ParseIn(text, country) // an ambiguous number still has its national reading
 			if jid := address.Phone(number); !written.Has(jid) {
-				jids = append(jids, jid)
+				jids = append(jids, mobileForm(jid))
 			}
 		}
 	}
@@ -31,4 +31,14 @@ func readings(text, prefix string) []string {
 		jids = append(jids, address.LID(text))
 	}
 	return address.Of(jids...)
+}
+
+// mobileForm returns the longer of a number's two national forms. Argentines omit the 9 at home, while WhatsApp shows it.
+func mobileForm(jid string) string {
+	for _, form := range address.Of(jid).WithForms() {
+		if len(form) > len(jid) {
+			return form
+		}
+	}
+	return jid
 }
