@@ -1,6 +1,7 @@
 package endtoend_test
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -37,6 +38,7 @@ func TestChatMenuNamesBlocksCopiesAndErasesAPerson(t *testing.T) {
 		b.chooseFromMenu(menu, "Block or unblock")
 		submit(step.button)
 		f.waitBody(c, "/blocklist", step.list)
+		b.waitScript(fmt.Sprint(`!!document.getElementById("blocked") === `, step.button == "Block"))
 	}
 
 	// The page keeps the file instead of saving it.

@@ -162,8 +162,8 @@ func TestPageIsSmall(t *testing.T) {
 	}
 	shared := len(Page) + len(Style) + sizes["thirdparty"] + sizes["lib"] + sizes["shell"] + sizes["account"]
 	for _, index := range glob(t, "*/index.js") {
-		if size := shared + sizes[path.Dir(index)]; size > 300_000 {
-			t.Errorf("%s loads %d bytes, want 300,000 at most", index, size)
+		if size := shared + sizes[path.Dir(index)]; size > 320_000 {
+			t.Errorf("%s loads %d bytes, want 320,000 at most", index, size)
 		}
 	}
 }

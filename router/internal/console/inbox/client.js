@@ -8,6 +8,9 @@ import {hasStatus, nullOn, request, send} from "../lib/api.js";
 const escape = encodeURIComponent;
 
 export class Client {
+  /** @type {{at: number, list: Promise<import("#api").Blocklist>} | undefined} */
+  #blocklist;
+
   /** @param {string} cliente @param {Me} me */
   constructor(cliente, me) {
     this.cliente = cliente;
@@ -97,6 +100,14 @@ export class Client {
 
   /** revoke deletes a message for everyone. @param {Message} m */
   revoke(m) { return request("DELETE", `messages/${escape(m.id)}`, {cliente: this.cliente, query: {chat: m.chat}}); }
+
+  /** blocked returns the blocked people. That is a request to WhatsApp, so a response is reused for maxAge milliseconds. */
+  async blocked(maxAge = 600_000) {
+    if (!this.#blocklist || Date.now() - this.#blocklist.at >= maxAge) {
+      this.#blocklist = {at: Date.now(), list: request("GET", "blocklist", {cliente: this.cliente})};
+    }
+    return (await this.#blocklist.list).contacts;
+  }
 
   /** optOut returns a person's opt-out, or null. @param {string} jid @returns {Promise<import("#api").OptOut | null>} */
   optOut(jid) { return request("GET", `opt-outs/${escape(jid)}`, {cliente: this.cliente}).catch(nullOn(404)); }

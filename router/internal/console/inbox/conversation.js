@@ -21,6 +21,7 @@ export class Conversation extends Store {
   rejected = [];
   /** @type {import("#api").OptOut | null} */
   optOut = null;
+  isBlocked = false;
   /** @type {Set<string>} The IDs of messages that events have changed. */
   #changedIDs = new Set();
   /** The message that each change refers to, which must be read again if WhatsApp rejects the change. @type {Map<string, string>} */

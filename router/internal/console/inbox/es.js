@@ -203,6 +203,7 @@ export default {
   "This message is too far back to show with the rest of the conversation.":
     "Este mensaje es demasiado antiguo para mostrarlo con el resto de la conversación.",
   "This message was deleted.": "Se eliminó este mensaje.",
+  "This person is blocked, so their messages don't arrive.": "Esta persona está bloqueada, así que sus mensajes no llegan.",
   "This person opted out on {date}.": "Esta persona se dio de baja el {date}.",
   "This saves them as a contact.": "Se guardará como contacto.",
   "This view may be out of date.": "Esta vista puede estar desactualizada.",

@@ -1,11 +1,11 @@
-// The top of the open conversation: its name, its commands, and notices about the bot and an opt-out.
+// The top of the open conversation: its name, its commands, and notices about the bot, a block and an opt-out.
 import {formatCount, formatDate, formatTime} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {Avatar, Button, Checkbox, confirm, Dialog, Form, Menu, Notice} from "../lib/ui.js";
 import {isGroup, phoneOf} from "./addresses.js";
 import {chatTitle, numberOf} from "./labels.js";
-import {NameDialog, personCommands} from "./person.js";
+import {BlockedNotice, NameDialog, personCommands} from "./person.js";
 
 /** @import {Props} from "./thread.js" */
 
@@ -64,7 +64,8 @@ function PauseDialog({inbox, conversation, onClose}) {
 }
 
 /** @param {Props} props */
-export function Notices({inbox, conversation, maySend}) {
+export function Notices(props) {
+  const {inbox, conversation, maySend} = props;
   const {chat, optOut} = conversation;
   const {needs_person_since: since, bot_paused_until: until} = chat ?? {};
   return html`
@@ -73,6 +74,7 @@ export function Notices({inbox, conversation, maySend}) {
       action=${maySend && html`<${Button} small onClick=${() => inbox.resumeBot(conversation)}>${t("Hand back to the bot")}<//>`}>
       ${until && t("The bot is paused in this chat until {time}.", {time: formatTime(until)})}
     <//>`}
+    <${BlockedNotice} ...${props} />
     ${optOut && html`<${Notice} id="opt-out" tone="warn">
       ${t("This person opted out on {date}.", {date: formatDate(optOut.created_at)})}
     <//>`}`;

@@ -1,9 +1,10 @@
 // The commands in a chat's menu that concern its person: their name, blocking them, and their data.
 import {request, saveBlob, send} from "../lib/api.js";
+import {useLoad} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
 import {navigate} from "../lib/route.js";
-import {confirm, Dialog, Field, Form, toast} from "../lib/ui.js";
+import {confirm, Dialog, Field, Form, Notice, toast} from "../lib/ui.js";
 import {isGroup, jidOf} from "./addresses.js";
 import {chatTitle} from "./labels.js";
 
@@ -45,18 +46,36 @@ export function NameDialog({inbox, conversation, onClose}) {
   <//>`;
 }
 
-/** toggleBlock reads the blocklist only now, because that is a request to WhatsApp. @param {Props} props */
-async function toggleBlock({inbox: {client: {cliente}}, conversation}) {
+/** @param {Props} props @param {number} [maxAge] */
+async function checkBlocked({inbox, conversation}, maxAge) {
+  conversation.isBlocked = (await inbox.client.blocked(maxAge)).some(person => conversation.is(person));
+  conversation.changed();
+}
+
+/** @param {Props} props */
+export function BlockedNotice(props) {
+  const {me, account, conversation} = props;
+  const mayAsk = account?.state === "READY" && !me.isChatLimited && !isGroup(conversation.address);
+  useLoad(async () => mayAsk && checkBlocked(props), [conversation, conversation.chat?.lid, mayAsk]);
+  return conversation.isBlocked && html`
+    <${Notice} id="blocked" tone="warn">${t("This person is blocked, so their messages don't arrive.")}<//>`;
+}
+
+/** @param {Props} props */
+async function toggleBlock(props) {
+  const {inbox: {client: {cliente}}, conversation} = props;
   const name = chatTitle(conversation.address, conversation.chat);
-  /** @type {import("#api").Blocklist} */
-  const {contacts} = await request("GET", "blocklist", {cliente});
-  const isBlocked = contacts.some(person => conversation.is(person));
+  await checkBlocked(props, 0);
+  const {isBlocked} = conversation;
 
   const question = isBlocked
     ? {title: t("Unblock {name}?", {name}), action: t("Unblock"), text: t("They can message and call this account again."), danger: false}
     : {title: t("Block {name}?", {name}), action: t("Block"), text: t("They won't be able to message or call this account.")};
   const run = () => request(isBlocked ? "DELETE" : "PUT", `${pathOf(conversation)}/block`, {cliente});
-  if (await confirm({...question, run})) toast(isBlocked ? t("Person unblocked.") : t("Person blocked."));
+  if (!await confirm({...question, run})) return;
+
+  toast(isBlocked ? t("Person unblocked.") : t("Person blocked."));
+  await checkBlocked(props, 0);
 }
 
 /** @param {Props} props */
