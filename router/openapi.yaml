@@ -8261,7 +8261,7 @@ components:
       properties:
         cliente_id: {type: integer, format: int64, description: The account's ID.}
         label: {type: [string, "null"], description: The account's label.}
-        failed: {type: integer, description: "Sends that failed, and outbox items that failed or expired."}
+        failed: {type: integer, description: "Sends that failed or were rejected, and outbox items that failed or expired."}
         last_error_code: {type: [string, "null"], description: "The code of the last failure, if it is known."}
     WaitingChatsList:
       type: object

@@ -75,3 +75,28 @@ func TestRejectedSendsAreFoundOnlyWithTheirKey(t *testing.T) {
 		}
 	})
 }
+
+func TestOverviewCountsRejectionsUntilTheyAreResolved(t *testing.T) {
+	t.Parallel()
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := openWithHashKeys(t, url, []byte("key"))
+		storetest.Acquire(t, s, 5, 10)
+		waitFor := func(want ...account.Failures) {
+			t.Helper()
+			testwait.Eventually(t, fmt.Sprint("the failures ", want), func() bool {
+				s.Rejected.Flush(t.Context())
+				got, err := s.Counters.Failures(t.Context(), nil)
+				return err == nil && slices.Equal(got, want)
+			})
+		}
+
+		paused := account.SendIdentity{Request: [32]byte{1}, Key: [32]byte{1}}
+		s.Rejected.Reject(5, paused, account.RejectedSend{Code: "BOT_PAUSED"})
+		waitRejectedSend(t, s)
+		s.Rejected.Reject(5, account.SendIdentity{}, account.RejectedSend{Code: "RATE_LIMITED"})
+		waitFor(account.Failures{Cliente: 5, Count: 1, LastError: "RATE_LIMITED"})
+
+		s.Rejected.Accept(5, account.SendIdentity{})
+		waitFor()
+	})
+}

@@ -10,8 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"go.mau.fi/util/dbutil"
-
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
@@ -151,26 +149,6 @@ func (c *Counters) Hourly(ctx context.Context, among []ownership.Cliente) ([]acc
 		hours[hour-first].MessageCounts = n
 	}
 	return hours, c.db.WrapError(rows.Err())
-}
-
-// Failures returns those of the given accounts, or of all for nil, that have failed messages in the hours that Hourly covers. The latest
-// failures come first.
-func (c *Counters) Failures(ctx context.Context, among []ownership.Cliente) ([]account.Failures, error) {
-	last, err := c.currentHour(ctx)
-	if err != nil {
-		return nil, err
-	}
-
-	filter, args := database.AmongAccounts(among, last-account.OverviewHours)
-	rows, err := c.db.Query(ctx, `SELECT cliente, COALESCE((SELECT label FROM settings s WHERE s.cliente = m.cliente), ''), failures,
-		(SELECT last_error FROM message_counts l WHERE l.cliente = m.cliente AND l.slot = m.last_hour % 24) FROM (
-		SELECT cliente, SUM(failed)::bigint AS failures, MAX(hour) AS last_hour FROM message_counts WHERE hour > $1 AND failed > 0
-		AND `+filter+` GROUP BY cliente) AS m ORDER BY last_hour DESC, failures DESC, cliente`, args...)
-	all, err := dbutil.ConvertRowFn[account.Failures](func(row dbutil.Scannable) (f account.Failures, err error) {
-		err = row.Scan(&f.Cliente, &f.Label, &f.Count, &f.LastError)
-		return f, err
-	}).NewRowIter(rows, err).AsList()
-	return all, c.db.WrapError(err)
 }
 
 // EventCounter is an eventlog.Listener that counts an account's incoming messages and failed outbox items. The log publishes an event

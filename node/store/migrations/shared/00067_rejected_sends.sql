@@ -22,3 +22,6 @@ CREATE TABLE rejected_sends (
 CREATE INDEX rejected_sends_by_recipient ON rejected_sends (recipient, cliente);
 CREATE INDEX rejected_sends_by_age ON rejected_sends (last_at);
 CREATE INDEX rejected_sends_unresolved ON rejected_sends (cliente, retry_key) WHERE resolved_at = 0;
+
+-- The overview counts these items together with the rejected sends.
+CREATE INDEX outbox_items_failed ON outbox_items (cliente, finished_at) WHERE state IN ('failed', 'expired');
