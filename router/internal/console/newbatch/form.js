@@ -8,13 +8,13 @@ import {readFile, readPasted} from "../sheets/read.js";
 import {Select, Source, Template} from "./fields.js";
 import {makePlan} from "./plan.js";
 import {countries, guessCountry, guessLocale, locales, zone} from "./regions.js";
-import {badField, cellOf, filled, guessHeader, guessPhone, maxHeaderRow, tableOf} from "./table.js";
+import {badField, cellOf, filled, guessHeader, guessPhone, maxHeaderRow, tableOf, unmentionedDates} from "./table.js";
 
 /** @typedef {ReturnType<typeof newDraft>} Draft The user's choices. Columns are names, and times are datetime-local values. */
 /** @typedef {import("./fields.js").Edit} Edit */
 
 /** The choices that belong to one sheet. While they are empty, they are guessed. */
-const guessed = {header: "", phone: ""};
+const guessed = {header: "", phone: "", name: ""};
 
 /** The country and the locale are guessed too, but stay when the sheet is replaced. */
 const newDraft = () => ({
@@ -89,7 +89,12 @@ export function BatchForm({cliente, resumed, onPlan}) {
     const complete = withDefaults({...draft, phone, country, locale, filterColumn});
     validate(complete, columns, resumed);
     lastChoices.set(cliente, {text: draft.text, locale: draft.locale, filterColumn});
-    onPlan({...await makePlan(cliente, {columns, rows: selected}, complete), otherValues: otherValues(table, complete)});
+
+    const name = unmentionedDates(draft.text, {columns, rows: selected});
+    const warnings = name
+      ? [t("The column {name} has several dates, but the text names none. Check that it is right for every row.", {name})] : [];
+    const plan = await makePlan(cliente, {columns, rows: selected}, complete);
+    onPlan({...plan, otherValues: otherValues(table, complete), sheetName: sheet?.name ?? "", warnings});
   }
 
   function clear() {

@@ -1,7 +1,7 @@
 // Decides what each row gets, without queuing anything.
 import {request} from "../lib/api.js";
 import {isSameDay} from "../lib/format.js";
-import {fill, unmentionedDates} from "./table.js";
+import {fill} from "./table.js";
 
 /** @typedef {import("./form.js").Draft} Draft */
 
@@ -15,7 +15,7 @@ import {fill, unmentionedDates} from "./table.js";
  * @property {string} [cause] Why the outbox rejected the message.
  */
 
-/** @typedef {Awaited<ReturnType<typeof makePlan>> & {otherValues: string}} Plan */
+/** @typedef {Awaited<ReturnType<typeof makePlan>> & {otherValues: string, sheetName: string, warnings: string[]}} Plan */
 
 const numbersPerCheck = 500;
 
@@ -41,8 +41,7 @@ export async function makePlan(cliente, {columns, rows}, draft) {
   const forecast = ready.length ? {items: ready.length, new_chats: newChats, send_at: new Date(draft.sendAt).toISOString()} : undefined;
   const outlook = await check({to: [], forecast});
 
-  const mixedDates = unmentionedDates(draft.text, {columns, rows});
-  return {draft, messages, ready, writtenBefore, newChats, mixedDates, endsAt: outlook.ends_at, keywords: outlook.opt_out_keywords};
+  return {draft, messages, ready, writtenBefore, newChats, endsAt: outlook.ends_at, keywords: outlook.opt_out_keywords};
 }
 
 /** @typedef {Map<string | null, import("#api").OutboxItem[]>} ItemsByNumber */

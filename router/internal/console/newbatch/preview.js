@@ -75,7 +75,7 @@ export function Preview({cliente, ownNumber, plan, onBack}) {
 }
 
 /** @param {{plan: Plan, ownNumber: string}} props */
-function Outlook({plan: {draft, ready, writtenBefore, newChats, mixedDates, endsAt, keywords, otherValues}, ownNumber}) {
+function Outlook({plan: {draft, ready, writtenBefore, newChats, warnings, sheetName, endsAt, keywords, otherValues}, ownNumber}) {
   // A wrong country can give valid numbers of strangers. Two digits tell most countries apart, and the codes 1 and 7 have only one.
   const ownPrefix = `+${ownNumber.match(/[17]|\d\d/)?.[0] ?? ""}`;
   const foreign = ready.filter(({check}) => !check.number?.startsWith(ownPrefix)).length;
@@ -83,6 +83,7 @@ function Outlook({plan: {draft, ready, writtenBefore, newChats, mixedDates, ends
   return html`
     <${Facts} items=${[
       [t("Batch name"), draft.tag],
+      [t("Sheet"), sheetName],
       [t("Send to"), draft.filterColumn ? `${draft.filterColumn}: ${draft.filterValue}` : t("All rows")],
       [t("Rows not selected"), otherValues],
       [t("Send at"), `${formatDateTime(draft.sendAt)} (${zone})`],
@@ -94,9 +95,7 @@ function Outlook({plan: {draft, ready, writtenBefore, newChats, mixedDates, ends
     ]} />
     ${endsAt && new Date(endsAt) > new Date(draft.expiresAt) && html`
       <${Notice} tone="warn">${t("The account's limits will probably let some of these messages expire.")}<//>`}
-    ${mixedDates && html`<${Notice} tone="warn">
-      ${t("The column {name} has several dates, but the text names none. Check that it is right for every row.", {name: mixedDates})}
-    <//>`}
+    ${warnings.map(warning => html`<${Notice} tone="warn">${warning}<//>`)}
     ${writtenBefore > 0 && html`<${Notice} tone="warn">
       ${t("Numbers that already have a message in this batch: {count}. They get this one too, unless its text is the same.",
         {count: formatCount(writtenBefore)})}

@@ -1,6 +1,6 @@
 // Finds the table in a sheet, and fills a text's {Column} fields from its rows.
 
-/** @typedef {{row: number, cells: string[], exact: string[]}} Row A row that isn't empty, with its number in the spreadsheet. */
+/** @typedef {{row: number, cells: string[], exact: string[], struck?: boolean}} Row A row that isn't empty, with its number in the spreadsheet. */
 /** @typedef {{columns: string[], rows: Row[]}} Table */
 
 /** The column names must be in one of this many rows at the top. */
