@@ -70,7 +70,7 @@ type browser struct {
 // browse opens a page of a node. A script error or a security violation fails the test.
 func (f *fixture) browse(n *cluster.Node, path string) browser {
 	f.t.Helper()
-	ctx, cancel := context.WithTimeout(chromium.get(f.t), 5*testwait.Timeout)
+	ctx, cancel := context.WithTimeout(chromium.get(f.t), 20*testwait.Timeout) // each step has a shorter limit
 	f.t.Cleanup(cancel)
 	return f.openTab(ctx, n.URL()+path, chromedp.WithNewBrowserContext()) // with its own window, storage and connections
 }
@@ -156,4 +156,11 @@ func (b browser) startPairing(c ownership.Cliente) {
 	b.t.Helper()
 	b.run(chromedp.Click("#to-accounts"), chromedp.Click("#add-account"), chromedp.SendKeys("#cliente", c.String()),
 		chromedp.Click("#new [type=submit]"), chromedp.WaitVisible("#qr"))
+}
+
+// keepDownloads makes the page put a file's text in window.saved instead of saving it.
+func (b browser) keepDownloads() {
+	b.t.Helper()
+	b.waitScript(`URL.createObjectURL = file => void file.text().then(text => window.saved = text)`)
+	b.waitScript(`HTMLAnchorElement.prototype.click = () => {}`)
 }

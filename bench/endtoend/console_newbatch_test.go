@@ -62,7 +62,7 @@ func (b browser) pasteCells(cells string) {
 
 func (b browser) setBatchField(name, value string) {
 	b.t.Helper()
-	b.waitScript(fmt.Sprintf(`(field => field && (field.value = %q) &&
+	b.waitScript(fmt.Sprintf(`(field => field && [field.value = %q] &&
 		["input", "change"].map(type => field.dispatchEvent(new Event(type))))(document.forms["batch-form"]?.elements[%q])`, value, name))
 }
 
@@ -203,7 +203,7 @@ func TestNewBatchFollowsTheAccountsCountry(t *testing.T) {
 	b.waitScript(`document.forms["batch-form"]?.elements.locale.value === "pt-BR"`)
 }
 
-func TestNewBatchSaysThatAnotherTextIsQueued(t *testing.T) {
+func TestNewBatchDropsAFilterThatTheNextSheetLacks(t *testing.T) {
 	_, b := openNewBatch(t)
 	b.fillBatch("Name\tPhone\tDay\tTime\nAna\t51988880103\tMonday\t10:00\nBen\t51988880104\tMonday\t10:00")
 	b.setBatchField("filterColumn", "Day")
@@ -215,13 +215,8 @@ func TestNewBatchSaysThatAnotherTextIsQueued(t *testing.T) {
 	b.run(chromedp.Click("#batch-back"), chromedp.Click("#batch-replace"))
 	b.pasteCells("Name\tPhone\tTime\nAna\t51988880103\t10:00\nBen\t51988880104\t12:00")
 	b.wantBatchRows(b.previewBatch(),
-		"2|+5551988880103|Ana at 10:00|Already in this batch",
-		"3|+5551988880104|Ben at 12:00|Queued with another text")
-
-	b.run(chromedp.Click("#batch-back"), chromedp.Click("[name=allowSeveral]"))
-	b.previewBatch()
-	b.waitText("batch-summary", "already have a message in this batch: 1.")
-	b.queueBatch(1)
+		"2|+5551988880103|Ana at 10:00|Unchanged",
+		"3|+5551988880104|Ben at 12:00|Changed")
 }
 
 func TestNewBatchWarnsAboutOneTextForSeveralDays(t *testing.T) {
@@ -250,7 +245,7 @@ func TestNewBatchIsCompletedOnceAfterAnInterruption(t *testing.T) {
 	b.waitText("newbatch", "Choose the same sheet again")
 	b.pasteCells(sheet)
 	b.previewBatch()
-	b.waitText("batch-summary", "Already in this batch: 5.")
+	b.waitText("batch-summary", "To add: 2. To replace: 0.")
 	b.queueBatch(2)
 	b.waitScript(`!JSON.stringify(localStorage).includes("weekly")`)
 

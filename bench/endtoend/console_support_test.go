@@ -41,9 +41,7 @@ func TestChatMenuNamesBlocksCopiesAndErasesAPerson(t *testing.T) {
 		b.waitScript(fmt.Sprint(`!!document.getElementById("blocked") === `, step.button == "Block"))
 	}
 
-	// The page keeps the file instead of saving it.
-	b.waitScript(`!!(URL.createObjectURL = file => void file.text().then(text => window.saved = text))`)
-	b.waitScript(`!!(HTMLAnchorElement.prototype.click = () => {})`)
+	b.keepDownloads()
 	b.chooseFromMenu(menu, "Download their data")
 	b.waitScript(`!!window.saved?.includes("My secret")`)
 

@@ -5,10 +5,6 @@ export default {
   "A batch can start at most 90 days from now.": "Un lote puede empezar dentro de 90 días como máximo.",
   "All rows": "Todas las filas",
   "Allow several different messages to one number": "Permitir varios mensajes distintos a un mismo número",
-  "Already got a message": "Ya recibió un mensaje",
-  "Already in this batch": "Ya está en este lote",
-  "Already in this batch: {count}.": "Ya están en este lote: {count}.",
-  "An earlier row has this number.": "Una fila anterior tiene este número.",
   "Back to the form": "Volver al formulario",
   "Batch name": "Nombre del lote",
   "Canceled or failed earlier": "Ya se canceló o falló",
@@ -57,12 +53,6 @@ export default {
   "Repeated number": "Número repetido",
   "Replace|sheet": "Reemplazar",
   "Replies that opt out": "Respuestas para darse de baja",
-  "Its text may differ. To send this one too, give the batch another name.":
-    "Su texto puede ser distinto. Para enviar también este, ponle otro nombre al lote.",
-  "Numbers that already have a message in this batch: {count}. They get this one too, unless its text is the same.":
-    "Números que ya tienen un mensaje en este lote: {count}. También recibirán este, salvo que el texto sea el mismo.",
-  "Queued with another text": "En cola con otro texto",
-  "To send this one too, give the batch another name.": "Para enviar también este, ponle otro nombre al lote.",
   "Rounded number": "Número redondeado",
   "Row": "Fila",
   "Row with the column names": "Fila de encabezados",
@@ -89,10 +79,7 @@ export default {
     "La hoja de cálculo quitó dígitos. Escribe el número de nuevo como texto o elige un archivo xlsx.",
   "The text has {field}, which isn't a column. Use the buttons below the text.":
     "El texto contiene {field}, que no es una columna. Usa los botones debajo del texto.",
-  "Those messages aren't changed or repeated. To write to these people again, give the batch another name.":
-    "Esos mensajes no se cambian ni se repiten. Para volver a escribir a estas personas, ponle otro nombre al lote.",
   "Time zone: {zone}": "Zona horaria: {zone}",
-  "To send it again, give the batch another name.": "Para enviarlo de nuevo, ponle otro nombre al lote.",
   "Unclear country": "País dudoso",
   "Unsent messages are then dropped. If empty, the end of that day.":
     "Lo que no haya salido se descarta. Si lo dejas vacío, al final de ese día.",
@@ -106,6 +93,63 @@ export default {
   "Empty|cell": "Vacía",
   "Hidden rows, which get no message: {count}.": "Filas ocultas, que no reciben mensaje: {count}.",
   "Rows not selected": "Filas no elegidas",
-  "The cell needs one number with its area code, and no words. Check the country too.":
-    "La celda debe tener un solo número con su código de área, sin palabras. Revisa también el país.",
+  "All of these messages would expire unsent.": "Todos estos mensajes vencerían sin enviarse.",
+  "Already sent|row": "Ya enviado",
+  "Already sent|rows": "Ya enviadas",
+  "Also queued for {time}": "También en cola para {time}",
+  "An earlier row has this number. To send both, allow several messages in the form.":
+    "Una fila anterior tiene este número. Para enviar ambas, permite varios mensajes en el formulario.",
+  "Cancel it": "Cancelarlo",
+  "Canceled|row": "Cancelado",
+  "Changed by someone else": "Cambiado por otra persona",
+  "Changed|row": "Cambiado",
+  "Changed|rows": "Cambiadas",
+  "Check the earlier texts below. If one is about another appointment, keep it too.":
+    "Revisa abajo los textos anteriores. Si alguno es de otra cita, consérvalo también.",
+  "Download these rows": "Descargar estas filas",
+  "Earlier messages replaced: {count}.": "Mensajes anteriores reemplazados: {count}.",
+  "Earlier text: {text}": "Texto anterior: {text}",
+  "Earlier times: {start} until {end}": "Horario anterior: de {start} a {end}",
+  "It will be sent unless you cancel it.": "Se enviará si no lo cancelas.",
+  "Its length is right, but its first digits are unknown in that country.":
+    "Su longitud es correcta, pero sus primeros dígitos no se conocen en ese país.",
+  "Keep all earlier messages too": "Conservar también todos los anteriores",
+  "Keep the earlier message too": "Conservar también el anterior",
+  "Messages canceled: {count}.": "Mensajes cancelados: {count}.",
+  "Messages that left before they could be changed: {count}. Preview again to correct them.":
+    "Mensajes que salieron antes de poder cambiarlos: {count}. Revísalos de nuevo para corregirlos.",
+  "New|rows": "Nuevas",
+  "Not selected": "Sin marcar",
+  "People who also have a message queued outside this batch: {count}. To correct a batch, use its name and day.":
+    "Personas que también tienen un mensaje en cola fuera de este lote: {count}. Para corregir un lote, usa su nombre y su día.",
+  "Preview the sheet again to see what is queued.": "Revisa la hoja de nuevo para ver qué hay en cola.",
+  "Queued messages that match no row, and will still be sent: {count}.":
+    "Mensajes en cola que no corresponden a ninguna fila y que igual se enviarán: {count}.",
+  "Reason for leaving it out": "Motivo de la exclusión",
+  "Removed|row": "Quitado",
+  "Removed|rows": "Quitadas",
+  "Replaced|row": "Reemplazado",
+  "Rows that changed after their message was sent: {count}.": "Filas que cambiaron después de enviarse su mensaje: {count}.",
+  "Select all": "Marcar todas",
+  "Select none": "Desmarcar todas",
+  "Select the row to queue it again.": "Marca la fila para volver a ponerla en cola.",
+  "Select the row to send the new text too.": "Marca la fila para enviar también el texto nuevo.",
+  "Send anyway": "Enviar de todos modos",
+  "Sent in the meantime": "Enviado mientras tanto",
+  "Sent with another text": "Enviado con otro texto",
+  "Several numbers": "Varios números",
+  "Struck through": "Tachada",
+  "The cell needs a number with its area code. Check the country too.":
+    "La celda debe tener un número con su código de área. Revisa también el país.",
+  "The earlier message has left, so nothing was changed.": "El mensaje anterior ya salió, así que no se cambió nada.",
+  "The earlier message was canceled.": "El mensaje anterior se canceló.",
+  "This batch exists. To add: {added}. To replace: {replaced}. To cancel: {canceled}.":
+    "Este lote ya existe. Por agregar: {added}. Por reemplazar: {replaced}. Por cancelar: {canceled}.",
+  "Unchanged|row": "Sin cambios",
+  "Unchanged|rows": "Sin cambios",
+  "Unusual number": "Número inusual",
+  "Update the batch": "Actualizar el lote",
+  "Use {number}": "Usar {number}",
+  "With the account's sending hours and its queue, the first could leave at {time}. Change the batch's times or those hours.":
+    "Con el horario de envío de la cuenta y su cola, el primero podría salir el {time}. Cambia las horas del lote o ese horario.",
 };

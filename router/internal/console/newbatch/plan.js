@@ -1,94 +1,108 @@
-// Decides what each row gets, without queuing anything.
-import {request} from "../lib/api.js";
+// Gathers what the preview needs, without changing anything: each row's text and number, and what the outbox has for these people.
+import {nullOn, request} from "../lib/api.js";
 import {isSameDay} from "../lib/format.js";
-import {fill} from "./table.js";
+import {hasLeft} from "./compare.js";
+import {patiently} from "./queue.js";
+import {cellOf, fill} from "./table.js";
+import {replacedItems} from "./unfinished.js";
 
+/** @import {RecipientCheck as Check} from "#api" */
 /** @typedef {import("./form.js").Draft} Draft */
 
 /**
- * @typedef {object} Message
+ * @typedef {object} Message A row of the sheet.
  * @property {number} row The row's number in the spreadsheet.
+ * @property {string[]} cells
+ * @property {boolean} [struck]
+ * @property {string} name
  * @property {string} text
  * @property {string[]} missing The columns of the text's fields that have no value.
- * @property {import("#api").RecipientCheck} check
- * @property {string} status A key of statuses in rows.js. Only "ok" is queued.
- * @property {string} [cause] Why the outbox rejected the message.
+ * @property {Check} check
+ * @property {Check[]} options The numbers that the user may pick if the cell has no single valid one.
  */
 
+/** @typedef {import("#api").OutboxItem & {person?: string, text?: string | null}} Item */
 /** @typedef {Awaited<ReturnType<typeof makePlan>> & {otherValues: string, sheetName: string, warnings: string[]}} Plan */
 
 const numbersPerCheck = 500;
+const concurrentReads = 4;
 
-/** makePlan returns the rows' messages. @param {string} cliente @param {import("./table.js").Table} table @param {Draft} draft */
+/** @param {string} cliente @param {import("./table.js").Table} table @param {Draft} draft */
 export async function makePlan(cliente, {columns, rows}, draft) {
-  /** @param {import("#api").CheckRecipientsRequest} body @returns {Promise<import("#api").RecipientChecks>} */
-  const check = body => request("POST", "outbox/check", {cliente, body});
+  const phoneColumn = columns.indexOf(draft.phone);
+  const cells = rows.map(row => row.exact[phoneColumn]?.trim().replace(/^'/, "") ?? "");
+  const checks = await checkAll(cliente, cells, {default_country: draft.country, national: true});
+
+  // A name may be used again on another day.
+  const isInBatch = (/** @type {Item} */ item) => item.tag === draft.tag && isSameDay(item.send_at, draft.sendAt);
+  const items = (await listItems(cliente, {tag: draft.tag})).filter(isInBatch);
+  const otherItems = (await listItems(cliente, {state: "queued"})).filter(item => !isInBatch(item));
+
+  const allItems = [...items, ...otherItems];
+  const numbers = [...new Set([...checks.flatMap(optionsOf), ...allItems.map(numberOf)])];
+  const byNumber = new Map((await checkAll(cliente, numbers, {allow_unlisted: true})).map(check => [check.to, check]));
+  for (const item of allItems) item.person = byNumber.get(numberOf(item))?.person;
 
   /** @type {Message[]} */
-  const messages = [];
-  for (let start = 0; start < rows.length; start += numbersPerCheck) {
-    const part = rows.slice(start, start + numbersPerCheck);
-    const to = part.map(row => row.exact[columns.indexOf(draft.phone)]?.trim().replace(/^'/, "") ?? "");
-    const {results} = await check({to, default_country: draft.country, national: true});
-    messages.push(...part.map((row, i) => ({row: row.row, ...fill(draft.text, row, columns), check: results[i], status: "ok"})));
-  }
-  const earlier = await earlierItems(cliente, draft);
-  markExclusions(messages, earlier, draft.allowSeveral);
+  const messages = rows.map((row, i) => ({
+    row: row.row, struck: row.struck, cells: columns.map((_, j) => j === phoneColumn ? cells[i] : row.cells[j] ?? ""),
+    name: cellOf(row, columns, draft.name), ...fill(draft.text, row, columns),
+    check: checks[i], options: optionsOf(checks[i]).flatMap(number => byNumber.get(number) ?? []),
+  }));
 
-  const ready = messages.filter(message => message.status === "ok");
-  const writtenBefore = ready.filter(message => earlier.has(message.check.number)).length;
-  const newChats = new Set(ready.filter(message => message.check.new_chat).map(message => message.check.person)).size;
-  const forecast = ready.length ? {items: ready.length, new_chats: newChats, send_at: new Date(draft.sendAt).toISOString()} : undefined;
-  const outlook = await check({to: [], forecast});
+  const people = new Set(messages.flatMap(({check, options}) => [check, ...options].flatMap(({person}) => person ?? [])));
+  await readSentTexts(cliente, items.filter(item => hasLeft(item) && !item.text && people.has(item.person ?? "")));
 
-  return {draft, messages, ready, writtenBefore, newChats, endsAt: outlook.ends_at, keywords: outlook.opt_out_keywords};
+  const {ends_at: startsAt = "", opt_out_keywords: keywords} = await forecast(cliente, draft, 1, 0);
+  const halfReplaced = replacedItems(cliente, draft.tag);
+  return {draft, columns, messages, items, otherItems, halfReplaced, startsAt, keywords, madeAt: Date.now()};
 }
 
-/** @typedef {Map<string | null, import("#api").OutboxItem[]>} ItemsByNumber */
+/** @param {string} cliente @param {Draft} draft @param {number} items @param {number} newChats */
+export function forecast(cliente, {sendAt}, items, newChats) {
+  return checkRecipients(cliente, {to: [], forecast: {items, new_chats: newChats, send_at: new Date(sendAt).toISOString()}});
+}
 
-/** earlierItems returns the batch's items for the same day. @param {string} cliente @param {Draft} draft */
-async function earlierItems(cliente, {tag, sendAt}) {
-  /** @type {ItemsByNumber} */
-  const items = new Map();
+/** @param {Check} check */
+const optionsOf = check => check.candidates ?? (check.unlisted_number ? [check.unlisted_number] : []);
+
+/** @param {Item} item */
+const numberOf = item => item.phone ? `+${item.phone}` : item.to;
+
+/** @param {string} cliente @param {import("#api").CheckRecipientsRequest} body @returns {Promise<import("#api").RecipientChecks>} */
+const checkRecipients = (cliente, body) => patiently(() => request("POST", "outbox/check", {cliente, body}));
+
+/** @param {string} cliente @param {string[]} numbers @param {Partial<import("#api").CheckRecipientsRequest>} rules */
+async function checkAll(cliente, numbers, rules) {
+  const checks = [];
+  for (let start = 0; start < numbers.length; start += numbersPerCheck) {
+    const {results} = await checkRecipients(cliente, {...rules, to: numbers.slice(start, start + numbersPerCheck)});
+    checks.push(...results);
+  }
+  return checks;
+}
+
+/** listItems returns the matching items, oldest first. @param {string} cliente @param {object} filter @returns {Promise<Item[]>} */
+async function listItems(cliente, filter) {
+  const items = [];
   let cursor = "";
   do {
     /** @type {import("#api").OutboxItemList} */
-    const page = await request("GET", "outbox", {cliente, query: {tag, cursor, limit: 200}});
-    for (const item of page.items) {
-      if (isSameDay(item.send_at, sendAt)) items.set(item.to, [...items.get(item.to) ?? [], item]);
-    }
+    const page = await patiently(() => request("GET", "outbox", {cliente, query: {...filter, cursor, limit: 200}}));
+    items.push(...page.items.map(item => ({...item, text: item.content?.text})));
     cursor = page.next_cursor ?? "";
   } while (cursor);
   return items;
 }
 
-/**
- * markExclusions sets the status of the messages that must be left out. It finds repeats itself, because the node sees only one
- * request's numbers, and doesn't know which rows lack a value.
- * @param {Message[]} messages @param {ItemsByNumber} earlier @param {boolean} allowSeveral
- */
-function markExclusions(messages, earlier, allowSeveral) {
-  const seen = new Set();
-
-  /** @param {Message} message */
-  function statusOf({check, text, missing}) {
-    if (!check.to) return "no_number";
-    if (check.verdict !== "ok" && check.verdict !== "repeated") return check.verdict;
-    if (missing.length > 0) return "missing";
-
-    const identity = allowSeveral ? `${check.person} ${text}` : check.person;
-    if (seen.has(identity)) return "repeated";
-    seen.add(identity);
-
-    const items = earlier.get(check.number) ?? [];
-    const live = items.filter(item => !["canceled", "failed", "expired"].includes(item.state));
-    if (live.some(item => item.content?.text === text)) return "present";
-
-    // A sent item has no text to compare, so with several messages per number, only the idempotency key can tell them apart.
-    if (items.length === 0 || allowSeveral) return "ok";
-    if (live.length === 0) return "dropped";
-    return live.every(item => item.content?.text) ? "changed" : "sent";
-  }
-
-  for (const message of messages) message.status = statusOf(message);
+/** readSentTexts sets the texts of sent items from their chats. @param {string} cliente @param {Item[]} items */
+async function readSentTexts(cliente, items) {
+  const remaining = items.values();
+  await Promise.all(Array.from({length: concurrentReads}, async () => {
+    for (const item of remaining) {
+      /** @type {import("#api").ChatMessage | null} */
+      const message = await patiently(() => request("GET", `messages/${item.message_id}`, {cliente})).catch(nullOn(404));
+      item.text = message?.text;
+    }
+  }));
 }

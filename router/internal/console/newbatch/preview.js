@@ -1,15 +1,18 @@
 // Shows what a batch will send, and queues it.
 import {messageOf} from "../lib/api.js";
 import {rememberCountry} from "../lib/country.js";
-import {formatCount, formatDateTime} from "../lib/format.js";
+import {formatCount} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
-import {html, useLayoutEffect, useRef, useState} from "../lib/preact.js";
+import {html, useLayoutEffect, useMemo, useRef, useState} from "../lib/preact.js";
 import {href} from "../lib/route.js";
-import {Button, Card, Facts, Notice} from "../lib/ui.js";
+import {Button, Card, Notice} from "../lib/ui.js";
+import {compare} from "./compare.js";
+import {Outlook} from "./outlook.js";
 import {queue} from "./queue.js";
-import {zone} from "./regions.js";
-import {isLeftOut, Rows} from "./rows.js";
+import {downloadRows, Rows} from "./rows.js";
+import {describe} from "./statuses.js";
 
+/** @import {Choice, Line} from "./compare.js" */
 /** @typedef {import("./plan.js").Plan} Plan */
 
 /** @param {{cliente: string, ownNumber: string, plan: Plan, onBack: () => void}} props */
@@ -22,11 +25,20 @@ export function Preview({cliente, ownNumber, plan, onBack}) {
   useLayoutEffect(() => () => controller.abort(), []);
   useLayoutEffect(() => top.current?.focus(), [state]); // the button that had the focus is gone
 
+  const [choices, setChoices] = useState(/** @type {Record<string, Choice>} */ ({}));
+  const lines = useMemo(() => compare(plan, choices), [plan, choices]);
+  const selected = useMemo(() => lines.filter(line => line.selected), [lines]);
+
+  /** @param {Line[]} chosen @param {Choice} choice */
+  function choose(chosen, choice) {
+    setChoices(old => ({...old, ...Object.fromEntries(chosen.map(({key}) => [key, {...old[key], ...choice}]))}));
+  }
+
   async function start() {
     setState("queuing");
     try {
       rememberCountry(cliente, plan.draft.country);
-      await queue(cliente, plan, controller.signal, () => setDone(n => n + 1));
+      await queue(cliente, plan, lines, controller.signal, () => setDone(n => n + 1));
       setState("done");
     } catch (e) {
       setError(messageOf(e));
@@ -34,19 +46,19 @@ export function Preview({cliente, ownNumber, plan, onBack}) {
     }
   }
 
-  const total = plan.ready.length;
-  const countOf = (/** @type {string} */ status) => plan.messages.filter(message => message.status === status).length;
-  const present = countOf("present") + countOf("sent");
-  const leftOut = plan.messages.filter(isLeftOut).length;
+  const total = selected.length;
+  const countOf = (/** @type {string} */ status) => lines.filter(line => line.status === status).length;
   const progress = t("{done} of {total} finished", {done: formatCount(done), total: formatCount(total)});
   const back = html`<${Button} id="batch-back" onClick=${onBack}>${t("Back to the form")}<//>`;
 
   function actions() {
     switch (state) {
     case "preview":
-      return html`<div class="row">${back}<${Button} id="batch-queue" kind="primary" disabled=${total === 0} onClick=${start}>
-        ${t("Queue messages ({count})", {count: formatCount(total)})}
-      <//></div>`;
+      return html`
+        ${plan.items.length > 0 && html`<${Changes} selected=${selected} />`}
+        <div class="row">${back}<${Button} id="batch-queue" kind="primary" disabled=${total === 0} onClick=${start}>
+          ${plan.items.length > 0 ? t("Update the batch") : t("Queue messages ({count})", {count: formatCount(total)})}
+        <//></div>`;
     case "queuing":
       return html`<label>${t("Keep this page open.")} ${progress}<progress max=${total} value=${done} /></label>`;
     case "interrupted":
@@ -54,53 +66,54 @@ export function Preview({cliente, ownNumber, plan, onBack}) {
         action=${html`<${Button} id="batch-continue" small onClick=${start}>${t("Queue the rest")}<//>`}>${progress}. ${error}<//>`;
     case "done":
       return html`
-        <${Notice} id="batch-done" role="status" tone=${countOf("queued") ? "good" : "warn"}
-          title=${t("Messages queued: {count}.", {count: formatCount(countOf("queued"))})}>${t("You can close this page.")}<//>
+        <${Notice} id="batch-done" role="status" tone=${selected.every(line => describe(line).tone !== "warn") ? "good" : "warn"}
+          title=${t("Messages queued: {count}.", {count: formatCount(countOf("queued") + countOf("replaced"))})}>
+          ${countOf("replaced") > 0 && `${t("Earlier messages replaced: {count}.", {count: formatCount(countOf("replaced"))})} `}
+          ${countOf("canceled") > 0 && `${t("Messages canceled: {count}.", {count: formatCount(countOf("canceled"))})} `}
+          ${t("You can close this page.")}
+        <//>
         <div class="row">${back}<${Button} kind="primary" href=${href("accounts", cliente, "batches")}>${t("Follow the batch")}<//></div>`;
     }
   }
 
   return html`
     <div id="batch-summary" tabindex="-1" ref=${top}><${Card} title=${state === "preview" ? t("Preview|batch") : t("Progress|batch")}>
-      <${Outlook} plan=${plan} ownNumber=${ownNumber} />
-      ${leftOut > 0 && html`<${Notice} tone="warn" title=${t("Rows that get no message: {count}.", {count: formatCount(leftOut)})}>
-        ${t("The list below says why.")}
-      <//>`}
-      ${present > 0 && html`<${Notice} title=${t("Already in this batch: {count}.", {count: formatCount(present)})}>
-        ${t("Those messages aren't changed or repeated. To write to these people again, give the batch another name.")}
-      <//>`}
+      ${state === "preview" && html`<${Outlook} cliente=${cliente} plan=${plan} lines=${lines} ownNumber=${ownNumber} />`}
+      ${state !== "queuing" && html`<${Exceptions} plan=${plan} lines=${lines} />`}
       ${actions()}
     <//></div>
-    ${state !== "queuing" && html`<${Rows} messages=${plan.messages} />`}`;
+    ${state !== "queuing" && html`<${Rows} plan=${plan} lines=${lines} choose=${state === "preview" ? choose : undefined} />`}`;
 }
 
-/** @param {{plan: Plan, ownNumber: string}} props */
-function Outlook({plan: {draft, ready, writtenBefore, newChats, warnings, sheetName, endsAt, keywords, otherValues}, ownNumber}) {
-  // A wrong country can give valid numbers of strangers. Two digits tell most countries apart, and the codes 1 and 7 have only one.
-  const ownPrefix = `+${ownNumber.match(/[17]|\d\d/)?.[0] ?? ""}`;
-  const foreign = ready.filter(({check}) => !check.number?.startsWith(ownPrefix)).length;
+/** Changes says what a confirmation will do to an existing batch. @param {{selected: Line[]}} props */
+function Changes({selected}) {
+  const canceled = selected.filter(line => !line.message).length;
+  const replaced = selected.filter(line => line.message && line.replaces).length;
+  const added = selected.length - replaced - canceled;
+
+  return html`<${Notice} title=${t("This batch exists. To add: {added}. To replace: {replaced}. To cancel: {canceled}.",
+    {added: formatCount(added), replaced: formatCount(replaced), canceled: formatCount(canceled)})}>
+    ${replaced > 0 && t("Check the earlier texts below. If one is about another appointment, keep it too.")}
+  <//>`;
+}
+
+/** Exceptions warns about the people whose phone won't match the sheet. @param {{plan: Plan, lines: Line[]}} props */
+function Exceptions({plan, lines}) {
+  const leftOut = lines.filter(line => describe(line).group === "out");
+
+  /** @param {string} status @param {(count: string) => string} text */
+  function warn(status, text) {
+    const count = lines.filter(line => line.status === status && !line.selected).length;
+    return count > 0 && html`<${Notice} tone="warn">${text(formatCount(count))}<//>`;
+  }
 
   return html`
-    <${Facts} items=${[
-      [t("Batch name"), draft.tag],
-      [t("Sheet"), sheetName],
-      [t("Send to"), draft.filterColumn ? `${draft.filterColumn}: ${draft.filterValue}` : t("All rows")],
-      [t("Rows not selected"), otherValues],
-      [t("Send at"), `${formatDateTime(draft.sendAt)} (${zone})`],
-      [t("Estimated finish"), endsAt && formatDateTime(endsAt)],
-      [t("Send until"), formatDateTime(draft.expiresAt)],
-      [t("New chats|batch"), formatCount(newChats)],
-      [t("Replies that opt out"), keywords.join(", ") || html`
-        <span class="text-warn">${t("None: replying STOP does nothing. Add opt-out keywords in the account's settings.")}</span>`],
-    ]} />
-    ${endsAt && new Date(endsAt) > new Date(draft.expiresAt) && html`
-      <${Notice} tone="warn">${t("The account's limits will probably let some of these messages expire.")}<//>`}
-    ${warnings.map(warning => html`<${Notice} tone="warn">${warning}<//>`)}
-    ${writtenBefore > 0 && html`<${Notice} tone="warn">
-      ${t("Numbers that already have a message in this batch: {count}. They get this one too, unless its text is the same.",
-        {count: formatCount(writtenBefore)})}
-    <//>`}
-    ${foreign > 0 && html`<${Notice} tone="warn">
-      ${t("Numbers outside this account's country: {count}. Check that you chose the right country.", {count: formatCount(foreign)})}
-    <//>`}`;
+    ${leftOut.length > 0 && html`
+      <${Notice} tone="warn" title=${t("Rows that get no message: {count}.", {count: formatCount(leftOut.length)})}
+        action=${html`<${Button} small icon="download" onClick=${() => downloadRows(plan, leftOut)}>${t("Download these rows")}<//>`}>
+        ${t("The list below says why.")}
+      <//>`}
+    ${warn("removed", count => t("Queued messages that match no row, and will still be sent: {count}.", {count}))}
+    ${warn("outdated", count => t("Rows that changed after their message was sent: {count}.", {count}))}
+    ${warn("overtaken", count => t("Messages that left before they could be changed: {count}. Preview again to correct them.", {count}))}`;
 }

@@ -1,61 +1,112 @@
-// Lists each row's number, text and status.
+// Lists each line's number, text and status, with the user's choices.
+import {saveCSV} from "../lib/csv.js";
+import {formatDateTime} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
-import {Badge, LoadMore, Segmented, Table} from "../lib/ui.js";
+import {Badge, Button, Checkbox, LoadMore, Segmented, Table} from "../lib/ui.js";
+import {hasLeft, hasSameTimes} from "./compare.js";
+import {describe, groups} from "./statuses.js";
 
-/** @typedef {import("./plan.js").Message} Message */
-
-/** A status without a tone is a problem. @type {Record<string, {label: string, tone?: string, hint?: string}>} */
-const statuses = {
-  ok: {label: t("Ready|row"), tone: "good"},
-  queued: {label: t("Queued|row"), tone: "good"},
-  present: {label: t("Already in this batch"), tone: "neutral"},
-  sent: {
-    label: t("Already got a message"), tone: "neutral", hint: t("Its text may differ. To send this one too, give the batch another name."),
-  },
-  changed: {label: t("Queued with another text"), hint: t("To send this one too, give the batch another name.")},
-  dropped: {label: t("Canceled or failed earlier"), hint: t("To send it again, give the batch another name.")},
-  no_number: {label: t("No number|row")},
-  invalid: {label: t("Invalid number|row"), hint: t("The cell needs one number with its area code, and no words. Check the country too.")},
-  incomplete: {label: t("Incomplete number"), hint: t("The area code or some digits are missing.")},
-  rounded: {label: t("Rounded number"), hint: t("The spreadsheet dropped digits. Type the number again as text, or choose an xlsx file.")},
-  ambiguous: {label: t("Unclear country"), hint: t("Write the number with + and its country code.")},
-  repeated: {label: t("Repeated number"), hint: t("An earlier row has this number.")},
-  opted_out: {label: t("Opted out|row")},
-  missing: {label: t("Missing value")},
-  rejected: {label: t("Rejected|row")},
-};
-
-/** isLeftOut reports whether a row gets no message. @param {Message} message */
-export const isLeftOut = message => !statuses[message.status]?.tone;
-
-/** @type {import("../lib/table.js").Column<Message>[]} */
-const columns = [
-  {title: t("Row"), class: "nowrap", cell: ({row}) => html`<span class="narrow-only">${t("Row")} </span>${row}`},
-  {title: t("Recipient"), class: "newbatch-number", cell: ({check}) => html`
-    <strong>${check.number ?? check.to}</strong>
-    ${check.number && check.number !== check.to && html`
-      <small>${check.corrected ? t("Corrected from {cell}", {cell: check.to}) : check.to}</small>`}`},
-  {title: t("Message"), cell: ({text}) => html`<p class="newbatch-text" dir="auto">${text}</p>`},
-  {title: t("Status"), class: "newbatch-status", cell({status, missing, cause}) {
-    const {label, tone = "warn", hint = cause} = statuses[status] ?? statuses.invalid;
-    return html`<${Badge} tone=${tone}>${label}<//><small>${status === "missing" ? missing.join(", ") : hint}</small>`;
-  }},
-];
+/** @import {Choice, Line} from "./compare.js" */
+/** @import {Plan} from "./plan.js" */
+/** @typedef {{plan: Plan, lines: Line[], choose?: (lines: Line[], choice: Choice) => void}} Props Without choose, the list is final. */
+/** @typedef {Props & {line: Line}} CellProps */
 
 const pageSize = 100;
 
-/** @param {{messages: Message[]}} props */
-export function Rows({messages}) {
+/** @param {Props} props */
+export function Rows(props) {
+  const {lines} = props;
   const [{filter, limit}, setView] = useState({filter: "", limit: pageSize});
-  const leftOut = messages.filter(isLeftOut);
-  const shown = filter ? leftOut : messages;
+  const inGroup = (/** @type {string} */ group) => lines.filter(line => !group || describe(line).group === group);
+  const shown = inGroup(filter);
 
-  const options = [{value: "", label: t("All rows"), count: messages.length}, {value: "out", label: t("Left out"), count: leftOut.length}];
+  const options = Object.entries({"": t("All rows"), ...groups})
+    .map(([value, label]) => ({value, label, count: inGroup(value).length}))
+    .filter(({value, count}) => count > 0 || value === filter);
+
+  /** @type {import("../lib/table.js").Column<Line>[]} */
+  const columns = [
+    {title: t("Row"), class: "nowrap", cell: line => rowCell({...props, line})},
+    {title: t("Recipient"), class: "newbatch-number", cell: line => recipientCell({...props, line})},
+    {title: t("Message"), cell: line => messageCell({...props, line})},
+    {title: t("Status"), class: "newbatch-status", cell: line => statusCell({...props, line})},
+  ];
+
   return html`
     <div><${Segmented} label=${t("Status")} value=${filter} options=${options}
       onChange=${(/** @type {string} */ value) => setView({filter: value, limit: pageSize})} /></div>
+    ${filter && html`<${GroupActions} ...${props} lines=${shown} group=${filter} />`}
     <${Table} id="batch-rows" label=${t("Preview|batch")} columns=${columns} rows=${shown.slice(0, limit)}
-      rowKey=${(/** @type {Message} */ message) => message.row} />
+      rowKey=${(/** @type {Line} */ line) => line.key} />
     <${LoadMore} of=${{hasMore: shown.length > limit, loadMore: () => setView({filter, limit: limit + pageSize})}} />`;
+}
+
+/** @param {Props & {group: string}} props */
+function GroupActions({lines, choose, group}) {
+  // A struck-through row, or a second copy of a sent text, takes a click of its own.
+  const selectable = lines.filter(line => line.selected !== undefined && line.status !== "struck" && line.status !== "sent");
+  if (!choose || selectable.length === 0) return null;
+
+  return html`<div class="row">
+    <${Button} small onClick=${() => choose(selectable, {selected: true})}>${t("Select all")}<//>
+    <${Button} small onClick=${() => choose(selectable, {selected: false})}>${t("Select none")}<//>
+    ${group === "changed" && html`
+      <${Button} small onClick=${() => choose(lines.filter(hasNewText), {keepsOld: true})}>${t("Keep all earlier messages too")}<//>`}
+  </div>`;
+}
+
+/** @param {Line} line */
+const hasNewText = ({old, message}) => Boolean(message && old?.text && old.text !== message.text);
+
+/** @param {CellProps} props */
+function rowCell({line, choose}) {
+  const label = line.message ? t("Row {row}", {row: line.message.row}) : choose && t("Cancel it");
+  if (!choose || line.selected === undefined) return label;
+  return html`<${Checkbox} name="selected" label=${label} checked=${line.selected}
+    onChange=${() => choose([line], {selected: !line.selected})} />`;
+}
+
+/** @param {CellProps} props */
+function recipientCell({line, choose}) {
+  const {message, check, old} = line;
+  if (!message || !check) return html`<strong>${old?.to}</strong>`;
+
+  const cell = message.check.to;
+  return html`
+    <strong>${check.number ?? cell}</strong>
+    ${check.number && check.number !== cell && html`<small>${check.corrected ? t("Corrected from {cell}", {cell}) : cell}</small>`}
+    ${choose && message.options.map(({number}) => number && number !== check.number && html`
+      <${Button} small onClick=${() => choose([line], {number})}>
+        ${message.options.length > 1 ? t("Use {number}", {number}) : t("Send anyway")}
+      <//>`)}`;
+}
+
+/** @param {CellProps} props */
+function messageCell({plan, line}) {
+  const {message, old, elsewhere = []} = line;
+  return html`
+    <p class="newbatch-text" dir="auto">${message?.text ?? old?.text}</p>
+    ${hasNewText(line) && html`<small class="newbatch-text">${t("Earlier text: {text}", {text: old?.text ?? ""})}</small>`}
+    ${message && old && !hasLeft(old) && !hasSameTimes(old, plan) && html`<small>
+      ${t("Earlier times: {start} until {end}", {start: formatDateTime(old.send_at), end: formatDateTime(old.expires_at)})}
+    </small>`}
+    ${elsewhere.slice(0, 3).map(item => html`<small class="newbatch-text text-warn">
+      ${t("Also queued for {time}", {time: formatDateTime(item.send_at)})}${item.tag && ` (${item.tag})`}${item.text && `: ${item.text}`}
+    </small>`)}`;
+}
+
+/** @param {CellProps} props */
+function statusCell({line, choose}) {
+  const {label, tone, hint} = describe(line);
+  return html`<${Badge} tone=${tone}>${label}<//><small>${hint}</small>
+    ${choose && line.status === "changed" && line.selected && hasNewText(line) && html`
+      <${Checkbox} name="keepsOld" label=${t("Keep the earlier message too")} checked=${!line.replaces}
+        onChange=${() => choose([line], {keepsOld: line.replaces})} />`}`;
+}
+
+/** downloadRows keeps the sheet's columns, so that the file can be loaded again. @param {Plan} plan @param {Line[]} lines */
+export function downloadRows({columns, draft}, lines) {
+  const rows = lines.map(line => [...line.message?.cells ?? [], line.key, describe(line).label]);
+  saveCSV(`${draft.tag} ${groups.out}.csv`, [[...columns, t("Row"), t("Reason for leaving it out")], ...rows]);
 }

@@ -1,0 +1,136 @@
+// Compares a sheet with the items that its batch already has. It makes no requests, and runs again after each choice of the user.
+//
+//   In the batch          In the sheet    Status     If selected
+//                         Leo at 8:00     ok         is queued
+//   Ana at 9:00           Ana at 9:00     present
+//   Ben at 9:30           Ben at 11:00    changed    replaces the item, or is added beside it
+//   Eva at 10:00                          removed    the item is canceled
+//   Ian at 12:00, sent    Ian at 12:30    outdated   is queued as well
+//
+// Only the first and the third kind start as selected.
+
+/** @import {Item, Message, Plan} from "./plan.js" */
+
+/** @typedef {{selected?: boolean, keepsOld?: boolean, number?: string}} Choice What the user has chosen for a line. */
+
+/**
+ * @typedef {object} Line A row of the sheet, or a queued item that no row matches.
+ * @property {string} key
+ * @property {string} status A key of statuses in statuses.js.
+ * @property {Message} [message]
+ * @property {import("#api").RecipientCheck} [check] The row's number, or the one that the user picked.
+ * @property {Item} [old] The item that corresponds to the row.
+ * @property {string} [latestID] The person's latest item in the batch.
+ * @property {Item[]} [elsewhere] The person's queued items outside the batch.
+ * @property {boolean} [selected] It is undefined if nothing can be done with the line.
+ * @property {boolean} [replaces] Whether old is to be canceled.
+ * @property {string} [cause] Why the outbox rejected the message.
+ */
+
+/** @type {Record<string, boolean | undefined>} */
+const selectedAtFirst = {ok: true, changed: true, removed: false, sent: false, outdated: false, dropped: false, struck: false};
+
+/** @param {Item} item */
+export const hasLeft = item => item.state === "sent" || item.state === "sending";
+
+/** @param {Item} item */
+const isQueued = item => item.state === "queued";
+
+/** @template T @param {T[]} list @param {(entry: T) => string | undefined} personOf */
+function byPerson(list, personOf) {
+  /** @type {Map<string | undefined, T[]>} */
+  const groups = new Map();
+  for (const entry of list) {
+    const person = personOf(entry);
+    if (person) groups.set(person, [...groups.get(person) ?? [], entry]);
+  }
+  return groups;
+}
+
+/** @param {Plan} plan @param {Record<string, Choice | undefined>} choices by the lines' keys @returns {Line[]} */
+export function compare(plan, choices) {
+  const items = byPerson(plan.items, item => item.person);
+  const otherItems = byPerson(plan.otherItems, item => item.person);
+  const lines = readRows(plan, choices, items);
+
+  for (const [person, theirLines] of byPerson(lines.filter(line => line.status === "ok"), line => line.check?.person)) {
+    match(theirLines, items.get(person) ?? [], plan);
+    for (const line of theirLines) {
+      line.latestID = items.get(person)?.at(-1)?.id;
+      line.elsewhere = otherItems.get(person);
+    }
+  }
+
+  const matched = new Set(lines.map(line => line.old));
+  for (const old of plan.items) {
+    if (isQueued(old) && !matched.has(old)) lines.push({key: old.id, status: "removed", old});
+  }
+
+  for (const line of lines) {
+    if (line.status in selectedAtFirst) line.selected = choices[line.key]?.selected ?? selectedAtFirst[line.status];
+    line.replaces = line.old && !hasLeft(line.old) && !choices[line.key]?.keepsOld;
+  }
+  return lines;
+}
+
+/**
+ * readRows gives each row its number, and the status "ok" or the reason to leave it out. It finds repeats itself, because the node sees
+ * only one request's numbers, and doesn't know which rows lack a value.
+ * @param {Plan} plan @param {Record<string, Choice | undefined>} choices @param {Map<string | undefined, Item[]>} items @returns {Line[]}
+ */
+function readRows({messages, draft}, choices, items) {
+  const seen = new Set();
+
+  /** @param {Message} message @param {import("#api").RecipientCheck} check */
+  function statusOf({row, text, missing, struck, options}, check) {
+    if (!check.to) return "no_number";
+    if (!check.number && options.length > 0) return options.length > 1 ? "several" : "unlisted";
+    if (check.verdict !== "ok" && check.verdict !== "repeated") return check.verdict;
+    if (missing.length > 0) return "missing";
+    if (struck && !choices[row]?.selected) return "struck";
+
+    const identity = draft.allowSeveral ? `${check.person} ${text}` : check.person;
+    if (seen.has(identity)) return "repeated";
+    if (choices[row]?.selected !== false) seen.add(identity);
+    return "ok";
+  }
+
+  // An option that has an item, but no row of its own, was picked when the sheet was loaded before.
+  const withRow = new Set(messages.map(({check}) => check.person));
+  return messages.map(message => {
+    const picked = choices[message.row]?.number;
+    const option = message.options.find(({number, person}) => picked ? number === picked : items.has(person) && !withRow.has(person));
+    const check = option ?? message.check;
+    return {key: String(message.row), message, check, status: statusOf(message, check)};
+  });
+}
+
+/** match pairs one person's lines with their items. @param {Line[]} lines @param {Item[]} items @param {Plan} plan */
+function match(lines, items, plan) {
+  const halfReplaced = items.filter(item => item.state === "canceled" && plan.halfReplaced.includes(item.id));
+  const free = [...items.filter(hasLeft), ...halfReplaced, ...items.filter(isQueued)];
+  const hasDropped = free.length < items.length;
+
+  for (const line of lines) {
+    const index = free.map(item => item.text).lastIndexOf(line.message?.text);
+    if (index >= 0) [line.old] = free.splice(index, 1);
+  }
+
+  // The others are paired in order. If there are more items than lines, the queued ones matter most.
+  const others = lines.filter(line => !line.old);
+  const candidates = free.slice(-others.length);
+  for (const line of others) line.old = candidates.shift();
+
+  for (const line of lines) {
+    const {old, message} = line;
+    if (!old) line.status = hasDropped ? "dropped" : "ok";
+    else if (hasLeft(old)) line.status = old.text && old.text !== message?.text ? "outdated" : "sent";
+    else if (isQueued(old)) line.status = old.text === message?.text && hasSameTimes(old, plan) ? "present" : "changed";
+  }
+}
+
+/** hasSameTimes treats all starts that have passed as equal. @param {Item} item @param {Plan} plan */
+export function hasSameTimes(item, {draft, madeAt}) {
+  const start = (/** @type {string} */ time) => Math.max(Date.parse(time), madeAt);
+  return start(item.send_at) === start(draft.sendAt) && Date.parse(item.expires_at) === Date.parse(draft.expiresAt);
+}
