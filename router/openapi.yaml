@@ -9471,6 +9471,7 @@ components:
         to: {type: array, maxItems: 500, items: {type: [string, "null"]}, description: "The numbers, as people wrote them."}
         default_country: {anyOf: [{$ref: "#/components/schemas/DefaultCountry"}, {type: "null"}]}
         national: {type: [boolean, "null"], description: Reads a number without a plus as one of `default_country` wherever it can be.}
+        allow_unlisted: {type: [boolean, "null"], description: Accepts a number that would otherwise be returned as `unlisted_number`.}
         forecast: {anyOf: [{$ref: "#/components/schemas/ForecastRequest"}, {type: "null"}]}
     ForecastRequest:
       type: object
@@ -9500,7 +9501,9 @@ components:
           enum: [ok, invalid, incomplete, rounded, ambiguous, repeated, opted_out]
         number: {type: [string, "null"], description: "The full number with a plus, to pass as `to`. `null` if it can't be read."}
         person: {type: string, description: "Equal for all forms of one number, also across requests. Absent without `number`."}
-        corrected: {type: boolean, description: Whether a prefix that can't be part of the number was removed.}
+        corrected: {type: boolean, description: Whether a domestic prefix or text around the number was removed.}
+        candidates: {type: array, items: {type: string}, description: "With `invalid`, the full numbers of a text that has several."}
+        unlisted_number: {type: string, description: "With `invalid`, the full number if its length is possible but its range is unknown."}
         new_chat: {type: boolean, description: Whether a message would start a chat. Only an `ok` number can.}
         message: {type: string, description: An explanation for people. Don't parse it.}
     OutboxError:
@@ -9534,7 +9537,7 @@ components:
           description: Why the item failed or expired, or why its last attempt was postponed.
           anyOf: [{$ref: "#/components/schemas/OutboxError"}, {type: "null"}]
         content:
-          description: The message, until it is sent or canceled. `null` for a key without the scope `read`, like the next eight fields.
+          description: The message, until it is sent or canceled. `null` for a key without the scope `read`, like the next ten fields.
           anyOf: [{$ref: "#/components/schemas/OutboxContent"}, {type: "null"}]
         ack_name:
           type: [string, "null"]
@@ -9544,6 +9547,14 @@ components:
           type: [string, "null"]
           format: date-time
           description: When the recipient first wrote within 72 hours of the message, other than with an opt-out keyword.
+        answer:
+          type: [string, "null"]
+          description: >-
+            The recipient's first six messages in those 72 hours, after edits and deletions. Each starts a line, and is cut after 300
+            characters. A message without text appears as its type, such as `[voice]`.
+        replaced_by:
+          type: [string, "null"]
+          description: For a canceled item, the ID of an item with the same tag and recipient that was added in the following 12 hours.
         opted_out_at:
           type: [string, "null"]
           format: date-time
@@ -9582,8 +9593,8 @@ components:
       description: >-
         What became of a message after it was sent. `read` implies `delivered`. `undelivered`, `unread` and `unanswered` select the sent
         items to follow up. They leave out groups, people who have written since or are on the opt-out list, and items whose events were
-        deleted.
-      enum: [delivered, read, answered, opted_out, undelivered, unread, unanswered]
+        deleted. `replaced` selects the items with a `replaced_by`, and `current` all others.
+      enum: [delivered, read, answered, opted_out, undelivered, unread, unanswered, replaced, current]
     OutboxFormat: {type: string, description: The format of a list of items., enum: [json, csv]}
     OutboxSeparator: {type: string, description: The separator of a CSV file. The default is `comma`., enum: [comma, semicolon]}
     Batch:
@@ -9622,6 +9633,7 @@ components:
         read: {type: integer, description: Items that the recipient has read. People can turn read receipts off.}
         answered: {type: integer, description: Items with an `answered_at`.}
         opted_out: {type: integer, description: Items with an `opted_out_at`.}
+        replaced: {type: integer, description: Items with a `replaced_by`. They also count as `canceled`.}
     BatchList:
       type: object
       required: [batches, next_cursor]

@@ -49,12 +49,12 @@ func TestBatchReportLeadsBackToItsSpreadsheet(t *testing.T) {
 			rows := f.csv("tag=offers&separator=" + separator)
 			for i, want := range items {
 				if row := rows[i]; row["phone"] != "'"+want.phone || row["name"] != want.name ||
-					row["callback_data"] != want.body["callback_data"] || (row["sent_at"] != "") != (want.state == "sent") {
+					strings.ReplaceAll(row["callback_data"], "'", "") != want.body["callback_data"] || (row["sent_at"] != "") != (want.state == "sent") {
 					t.Errorf("got the row %q for %q", row, want.body["callback_data"])
 				}
 			}
 		}
-		f.waitBody(f.c, "/outbox?format=csv", ",filename,phone,name,callback_data,sent_at,sent_by\r\n", `,"a;=2+2;b",`)
+		f.waitBody(f.c, "/outbox?format=csv", ",filename,phone,name,callback_data,sent_at,sent_by,answer,replaced_by\r\n", `,"a;'=2+2;b",`)
 		f.waitBody(f.c, "/outbox/"+ids[0], `"phone":"`+ben+`","name":"Ben","callback_data":"a;=2+2;b","sent_at":"2`)
 
 		f.call("DELETE", "/contacts/"+ben+"/data", nil, http.StatusNoContent, nil)

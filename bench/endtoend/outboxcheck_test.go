@@ -79,7 +79,7 @@ func TestOutboxWarnsAboutNumbers(t *testing.T) {
 			{"(51) 98888-0103", "?default_country=BR", "5551988880103", ""},
 			{"98888-0107", "?default_country=BR", "55988880107", "incomplete"},
 			{"34 612 34 56 78", "?default_country=BR", "5534612345678", "numbering plan"},
-			{"+55 011 98888-0109", "", "+55 011 98888-0109", "write +5511988880109"},
+			{"+55 011 98888-0109", "", "+55 011 98888-0109", ""},
 			{"123456789012@lid", "", "123456789012@lid", ""},
 		} {
 			var got struct {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"session-manager/node/codes"
+	"session-manager/node/lib/numberplan"
 	"session-manager/node/lib/phonenumber"
 )
 
@@ -25,14 +26,16 @@ const (
 func Parse(text string) (Chat, error) {
 	user, server, isJID := strings.Cut(text, "@")
 	suffix := "@" + strings.ToLower(phonenumber.StripInvisible(server))
+	parseNumber := phonenumber.Parse // a JID as events have it is never corrected
 	if !isJID || suffix == LegacySuffix {
+		parseNumber = numberplan.Parse
 		suffix = PhoneSuffix
 	}
 	id := phonenumber.StripInvisible(user)
 
 	switch suffix {
 	case PhoneSuffix:
-		number, err := phonenumber.Parse(user)
+		number, err := parseNumber(user)
 		if err == nil {
 			return Chat{Phone(number)}.WithForms(), nil
 		}

@@ -18,14 +18,17 @@ type Item struct {
 	Ack        account.Ack         // AckPending also if the item has no MessageID
 	AnsweredAt time.Time           // when the recipient first wrote within account.AnswerWindow, other than with an opt-out keyword
 	OptedOutAt time.Time           // when the recipient opted out within account.AnswerWindow
+	Answer     string              // the recipient's first messages from AnsweredAt on, one per line
+	ReplacedBy string              // the ID of the item that took the place of this canceled one
 
-	event *sentEvent // nil if the message's event isn't stored
+	answers []int64    // the sequence numbers of the messages in Answer
+	event   *sentEvent // nil if the message's event isn't stored
 	// mayFollowUp means that the item was sent to a person who is known not to have written since, and isn't on the opt-out list.
 	// account.AnswerWindow doesn't apply, because a person who answers late needs no reminder either.
 	mayFollowUp bool
 }
 
-// Result is something that can happen to a message after it was sent. The values are shown in the API.
+// Result is something that can happen to an item, beyond its state. The values are shown in the API.
 type Result string
 
 // The results of a message. It can have several.
@@ -38,13 +41,16 @@ const (
 	Undelivered Result = "undelivered"
 	Unread      Result = "unread"
 	Unanswered  Result = "unanswered"
+
+	Replaced Result = "replaced"
+	Current  Result = "current" // any item that wasn't replaced
 )
 
 // Results lists the results that a Summary counts.
-var Results = []Result{Delivered, Read, Answered, OptedOut}
+var Results = []Result{Delivered, Read, Answered, OptedOut, Replaced}
 
-// FollowUps lists the other results, which select the people to write to again. Each includes the previous one.
-var FollowUps = []Result{Undelivered, Unread, Unanswered}
+// Uncounted lists the results that only select items. The first three find the people to write to again.
+var Uncounted = []Result{Undelivered, Unread, Unanswered, Current}
 
 // Has reports whether the item has a result.
 func (i *Item) Has(r Result) bool {
@@ -55,6 +61,10 @@ func (i *Item) Has(r Result) bool {
 		return i.Ack >= account.AckRead
 	case Answered:
 		return !i.AnsweredAt.IsZero()
+	case Replaced:
+		return i.ReplacedBy != ""
+	case Current:
+		return i.ReplacedBy == ""
 	case Undelivered:
 		return i.mayFollowUp && !i.Has(Delivered)
 	case Unread:
@@ -153,6 +163,9 @@ func (r *Reader) addDetails(ctx context.Context, c ownership.Cliente, items []It
 		return 0, err
 	}
 	if err := r.addCallbackData(ctx, c, items[:n]); err != nil {
+		return 0, err
+	}
+	if err := r.addAnswerTexts(ctx, c, items[:n]); err != nil {
 		return 0, err
 	}
 	return n, r.addRecipients(ctx, c, items[:n])

@@ -29,8 +29,8 @@ type Log interface {
 	FirstAlbumItems(ctx context.Context, c ownership.Cliente, ids []string) (map[string]string, error)
 	// CallbackData returns the callback data of the messages that an account has sent with these IDs, in the same order.
 	CallbackData(ctx context.Context, c ownership.Cliente, ids []string) ([]string, error)
-	// IncomingAfter returns the payloads of up to limit incoming messages of a chat that follow a position, oldest first.
-	IncomingAfter(ctx context.Context, c ownership.Cliente, chat string, position int64, limit int) ([][]byte, error)
+	// IncomingAfter returns the Sequence and Payload of up to limit incoming messages of a chat that follow a position, oldest first.
+	IncomingAfter(ctx context.Context, c ownership.Cliente, chat string, position int64, limit int) ([]account.Event, error)
 	// FirstEventTime returns when the oldest event was stored, or the zero time if there is none.
 	FirstEventTime(ctx context.Context, c ownership.Cliente) (time.Time, error)
 }

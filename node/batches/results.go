@@ -29,8 +29,12 @@ type delivery struct {
 // covers reports whether something that happened at a time after the delivery counts as its result.
 func (d *delivery) covers(at time.Time) bool { return at.Sub(d.SentAt) <= account.AnswerWindow }
 
-// addResults sets the Ack, SentAt, AnsweredAt and OptedOutAt of items.
+// addResults sets the Ack, SentAt, AnsweredAt, OptedOutAt and ReplacedBy of items.
 func (r *Reader) addResults(ctx context.Context, c ownership.Cliente, items []Item) error {
+	if err := r.addReplacements(ctx, c, items); err != nil {
+		return err
+	}
+
 	var ids []string
 	for i := range items {
 		if id := items[i].MessageID; id != "" {
@@ -128,8 +132,8 @@ func (r *Reader) deliveriesOf(ctx context.Context, c ownership.Cliente, items []
 	return deliveries, err
 }
 
-// maxKeywords is how many opt-out keywords in a row are passed in the search for an answer.
-const maxKeywords = 5
+// maxAnswers is how many messages of a chat are read as possible answers.
+const maxAnswers = 6
 
 func (r *Reader) addAnswers(ctx context.Context, c ownership.Cliente, deliveries []delivery) error {
 	var all []string
@@ -155,15 +159,11 @@ func (r *Reader) addAnswers(ctx context.Context, c ownership.Cliente, deliveries
 			}
 			d.mayFollowUp = false
 
-			payloads, err := r.Log.IncomingAfter(ctx, c, chat, d.SentAt.UnixMicro(), maxKeywords+1)
+			events, err := r.Log.IncomingAfter(ctx, c, chat, d.SentAt.UnixMicro(), maxAnswers)
 			if err != nil {
 				return err
 			}
-
-			at := firstAnswer(payloads, set.Rules.OptOutKeywords)
-			if !at.IsZero() && d.covers(at) && (d.AnsweredAt.IsZero() || at.Before(d.AnsweredAt)) {
-				d.AnsweredAt = at
-			}
+			d.noteAnswers(events, set.Rules.OptOutKeywords)
 		}
 	}
 	return nil
@@ -181,16 +181,20 @@ func (r *Reader) lastIncoming(ctx context.Context, c ownership.Cliente, addresse
 	return positions, err
 }
 
-// firstAnswer returns when the first message that isn't an opt-out keyword was written, or the zero time.
-func firstAnswer(payloads [][]byte, optOut account.Keywords) time.Time {
-	for _, text := range payloads {
-		m := message.Parse(account.Event{Payload: text})
-		if !slices.ContainsFunc(m.Answers(), optOut.Match) {
-			at, _ := time.Parse(time.RFC3339, m.At)
-			return at
+// noteAnswers records those of the recipient's messages that came in time, and aren't opt-out keywords.
+func (d *delivery) noteAnswers(events []account.Event, optOut account.Keywords) {
+	for _, e := range events {
+		m := message.Parse(e)
+		at, err := time.Parse(time.RFC3339, m.At)
+		if err != nil || !d.covers(at) || slices.ContainsFunc(m.Answers(), optOut.Match) {
+			continue
+		}
+
+		d.answers = append(d.answers, e.Sequence)
+		if d.AnsweredAt.IsZero() || at.Before(d.AnsweredAt) {
+			d.AnsweredAt = at
 		}
 	}
-	return time.Time{}
 }
 
 func (r *Reader) addOptOuts(ctx context.Context, c ownership.Cliente, deliveries []delivery) error {

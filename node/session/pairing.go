@@ -13,7 +13,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/lib/numberform"
-	"session-manager/node/lib/phonenumber"
+	"session-manager/node/lib/numberplan"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/lifecycle"
 )
@@ -37,7 +37,7 @@ const (
 
 // phoneDigits validates a formatted phone number and returns its digits.
 func phoneDigits(phone string) (string, error) {
-	number, err := phonenumber.Parse(phone)
+	number, err := numberplan.Parse(phone)
 	if err != nil || len(number) < minPhoneDigits {
 		return "", account.ErrInvalidPhone
 	}

@@ -87,9 +87,15 @@ func (h *Handler) ImportOptOuts(ctx context.Context, req *call.Request, s accoun
 	return WarnIfUnresolved(call.JSON(http.StatusOK, body), command.Unresolved)
 }
 
-// parseImported is like parseOptOut, for an address that may be a national number of a country.
+// parseImported is like parseOptOut, for a spreadsheet's cell, whose number may be a national one of a country.
 func (h *Handler) parseImported(input, country string) (address.Chat, error) {
-	text, err := rest.ResolveNumber(phonenumber.TrimFraction(input), country)
+	region, _ := numberplan.Country(country)
+	found := numberplan.Find(input, region)
+	if len(found) > 1 {
+		return nil, rest.InvalidError("The text has several numbers; add each one separately")
+	}
+
+	text, err := rest.ResolveNumber(phonenumber.TrimFraction(found[0]), country)
 	if err != nil {
 		return nil, err
 	}

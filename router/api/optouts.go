@@ -12,7 +12,6 @@ import (
 	"session-manager/node/address"
 	"session-manager/node/codes"
 	"session-manager/node/lib/numberplan"
-	"session-manager/node/lib/phonenumber"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/rest"
@@ -136,7 +135,7 @@ func (h *Handler) parseOptOut(text string) (address.Chat, error) {
 // checkPossible rejects a number whose opt-out would protect nobody. A JID as events have it is exempt, because WhatsApp may know numbers
 // that the numbering plans don't.
 func checkPossible(text string) error {
-	number, err := phonenumber.Parse(strings.TrimSuffix(text, address.LegacySuffix))
+	number, err := numberplan.Parse(strings.TrimSuffix(text, address.LegacySuffix))
 	if err == nil && !numberplan.IsPossible(number) {
 		return rest.InvalidError("The number +" + number + " can't exist; add its country code, or pass default_country")
 	}

@@ -6,7 +6,7 @@ import (
 	"reflect"
 
 	"session-manager/node/account"
-	"session-manager/node/lib/phonenumber"
+	"session-manager/node/lib/numberplan"
 	"session-manager/router/internal/jsonbody"
 )
 
@@ -96,7 +96,7 @@ func parsePhoneSetting(name string, value json.RawMessage) (account.PhoneSetting
 	}
 
 	text, _ := jsonbody.Text(value) // Parse rejects the empty text that other types yield
-	number, err := phonenumber.Parse(text)
+	number, err := numberplan.Parse(text)
 	if err != nil {
 		return "", fmt.Errorf("%w: %s %w", account.ErrInvalidSetting, name, err)
 	}

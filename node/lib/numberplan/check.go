@@ -17,6 +17,13 @@ var (
 	ErrIncomplete = errors.New("is incomplete")
 )
 
+// UnlistedError means that a number has a possible length, but is in no known range. The range may be newer than our numbering plans.
+type UnlistedError struct{ Number string }
+
+func (e UnlistedError) Error() string { return fmt.Sprintf(notInAnyPlan, e.Number) }
+
+const notInAnyPlan = "is read as +%.20s, which is not in any numbering plan"
+
 // rounded matches what spreadsheets make of a number with 12 or more digits: 5,49116E+12, or 5491160000000 once that is read again.
 var rounded = regexp.MustCompile(`^(\+?\d([.,]\d+)?[eE]\+?\d+|[1-9]\d{5}0{6,9})$`)
 
@@ -52,10 +59,27 @@ func Check(text, country string, national bool) (number string, corrected bool, 
 	if IsValid(number) {
 		return number, false, nil
 	}
-	if short := withoutDomesticPrefix(number); IsValid(short) {
+	if short, ok := correct(number); ok {
 		return short, true, nil
 	}
 	return "", false, whyInvalid(number)
+}
+
+// Parse is like phonenumber.Parse, but also removes a prefix for domestic calls, such as the 15 in +54 11 15 5555-0202.
+func Parse(text string) (number string, err error) {
+	if short, ok := correct(phonenumber.Normalize(text)); ok {
+		return short, nil
+	}
+	return phonenumber.Parse(text)
+}
+
+// correct returns a number without its domestic prefix. ok means that the number can't exist with the prefix, and is valid without it.
+func correct(number string) (short string, ok bool) {
+	if !phonenumber.IsDigits(number) {
+		return "", false
+	}
+	short = withoutDomesticPrefix(number)
+	return short, len(short) < len(number) && IsValid(short) && !IsPossible(number)
 }
 
 // extraPrefix matches the prefixes that the library doesn't remove: Argentina's 9 together with a 0 or 15, and those of mexicanPrefix.
@@ -79,5 +103,9 @@ func whyInvalid(number string) error {
 			return fmt.Errorf("%w: +%s lacks its area code or other digits", ErrIncomplete, number)
 		}
 	}
-	return fmt.Errorf("is read as +%.20s, which is not in any numbering plan", number)
+
+	if _, err := phonenumber.Parse(number); err == nil && IsPossible(number) {
+		return UnlistedError{number}
+	}
+	return fmt.Errorf(notInAnyPlan, number)
 }

@@ -13,9 +13,9 @@ const (
 	// sentWithIDsSQL reads the outgoing messages of account $1 with the IDs $2. It is a lookup by keys: see database.translator.
 	sentWithIDsSQL = `SELECT message_id, chat, position, sequence FROM (SELECT DISTINCT unnest($2::text[])) AS wanted (key),
 		LATERAL (SELECT * FROM messages WHERE cliente = $1::bigint AND message_id = key AND kind = 1 ORDER BY message_id, kind, sequence) AS m`
-	// incomingAfterSQL reads the payloads of the first $4 incoming messages of account $1 in chat $2 after position $3. The event is a
+	// incomingAfterSQL reads the events of the first $4 incoming messages of account $1 in chat $2 after position $3. The event is a
 	// scalar subquery for the same reason as in read_messages.sql.
-	incomingAfterSQL = `SELECT (SELECT payload FROM events e WHERE e.cliente = m.cliente AND e.sequence >= m.sequence
+	incomingAfterSQL = `SELECT m.sequence, (SELECT payload FROM events e WHERE e.cliente = m.cliente AND e.sequence >= m.sequence
 		ORDER BY e.sequence LIMIT 1) FROM messages m WHERE cliente = $1::bigint AND chat = $2::text AND kind < 2 AND kind <> 1
 		AND position > $3::bigint ORDER BY position, sequence LIMIT $4::bigint`
 )
@@ -32,7 +32,10 @@ func (x *Index) SentMessages(ctx context.Context, c ownership.Cliente, ids []str
 	return found, err
 }
 
-// IncomingAfter returns the payloads of up to limit incoming messages of a chat that follow a position, oldest first.
-func (x *Index) IncomingAfter(ctx context.Context, c ownership.Cliente, chat string, position int64, limit int) ([][]byte, error) {
-	return queryAll(ctx, x, dbutil.ScanSingleColumn[[]byte], incomingAfterSQL, int64(c), chat, position, int64(limit))
+// IncomingAfter returns the Sequence and Payload of up to limit incoming messages of a chat that follow a position, oldest first.
+func (x *Index) IncomingAfter(ctx context.Context, c ownership.Cliente, chat string, position int64, limit int) ([]account.Event, error) {
+	return queryAll(ctx, x, func(row dbutil.Scannable) (e account.Event, err error) {
+		err = row.Scan(&e.Sequence, (*[]byte)(&e.Payload))
+		return e, err
+	}, incomingAfterSQL, int64(c), chat, position, int64(limit))
 }

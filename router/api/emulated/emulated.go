@@ -14,7 +14,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
-	"session-manager/node/lib/phonenumber"
+	"session-manager/node/lib/numberplan"
 	"session-manager/node/media/samples"
 	"session-manager/node/ownership"
 	"session-manager/router/api"
@@ -161,7 +161,7 @@ func (h handler) actAsContact(ctx context.Context, req *call.Request) call.Respo
 	if err := jsonbody.Decode(req.Body, &in); err != nil {
 		return req.Reject(codes.InvalidRequest, err.Error())
 	}
-	from, err := phonenumber.Parse(in.From)
+	from, err := numberplan.Parse(in.From)
 	if err != nil {
 		return req.Reject(codes.InvalidRequest, "from must be a phone number with its country code")
 	}

@@ -36,6 +36,8 @@ type itemBody struct {
 	CallbackData *string      `json:"callback_data"`
 	SentAt       *string      `json:"sent_at"`
 	SentBy       *string      `json:"sent_by"` // also null for a key that is limited to chats
+	Answer       *string      `json:"answer"`
+	ReplacedBy   *string      `json:"replaced_by"`
 
 	// Only the response to POST /outbox has these fields.
 	Warning       string `json:"warning,omitempty"`
@@ -109,6 +111,8 @@ func (r *renderer) render(ctx context.Context, item *batches.Item) (itemBody, er
 		body.AckName = new(item.Ack.String())
 	}
 	body.AnsweredAt = rest.TimeOrNull(item.AnsweredAt)
+	body.Answer = rest.OrNull(item.Answer)
+	body.ReplacedBy = rest.OrNull(item.ReplacedBy)
 	body.OptedOutAt = rest.TimeOrNull(item.OptedOutAt)
 	body.Phone = rest.OrNull(item.Recipient.Phone)
 	body.Name = rest.OrNull(item.Recipient.Name)

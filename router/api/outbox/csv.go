@@ -27,6 +27,7 @@ const (
 var csvColumns = []string{
 	"id", "to", "tag", "state", "waiting_for", "ack_name", "answered_at", "opted_out_at", "error_code", "error_message",
 	"created_at", "send_at", "expires_at", "message_id", "type", "text", "filename", "phone", "name", "callback_data", "sent_at", "sent_by",
+	"answer", "replaced_by",
 }
 
 func csvRow(item *itemBody) []string {
@@ -37,8 +38,8 @@ func csvRow(item *itemBody) []string {
 		orEmpty(item.AnsweredAt), orEmpty(item.OptedOutAt), failure.Code, asText(failure.Message),
 		item.CreatedAt, item.SendAt, item.ExpiresAt, asText(orEmpty(item.MessageID)),
 		content.Type, asText(orEmpty(cmp.Or(content.Text, content.Caption))), asText(orEmpty(content.Filename)),
-		asText(orEmpty(item.Phone)), asUntrustedText(orEmpty(item.Name)), asText(orEmpty(item.CallbackData)), orEmpty(item.SentAt),
-		asText(orEmpty(item.SentBy)),
+		asText(orEmpty(item.Phone)), asText(orEmpty(item.Name)), asText(orEmpty(item.CallbackData)), orEmpty(item.SentAt),
+		asText(orEmpty(item.SentBy)), asText(orEmpty(item.Answer)), orEmpty(item.ReplacedBy),
 	}
 }
 
@@ -56,7 +57,9 @@ func asText(text string) string {
 	isLetter := func(r rune) bool { return unicode.IsLetter(r) && r != 'e' && r != 'E' } // 1E5 is a number
 	isNumeric := strings.ContainsFunc(visible, unicode.IsDigit) && !strings.ContainsFunc(visible, isLetter)
 
-	if isNumeric || strings.IndexAny(visible, "=+-@'＝＋－＠") == 0 {
+	// Quotes don't protect a formula inside the text, because a spreadsheet that expects the other separator doesn't recognize them.
+	text = innerFormula.ReplaceAllString(text, "$1'$2")
+	if isNumeric || strings.HasPrefix(visible, "'") || strings.IndexAny(strings.TrimLeft(visible, `"`), "=+-@＝＋－＠") == 0 {
 		return "'" + text
 	}
 	return text
@@ -64,12 +67,6 @@ func asText(text string) string {
 
 // innerFormula matches a separator or line break, and the start of a formula after it.
 var innerFormula = regexp.MustCompile(`([,;\t\r\n])([\pZ\p{Cf}"]*[-=+@＝＋－＠])`)
-
-// asUntrustedText is like asText for a text that a stranger has chosen, and also marks formulas inside it. Quotes aren't enough, because a
-// spreadsheet that expects only the other separator doesn't recognize them.
-func asUntrustedText(text string) string {
-	return asText(innerFormula.ReplaceAllString(text, "$1'$2"))
-}
 
 var cellEscaper = strings.NewReplacer(`"`, `""`, "\r", "", "\n", "\r\n")
 

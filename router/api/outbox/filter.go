@@ -23,8 +23,8 @@ func (h *handler) parseFilter(ctx context.Context, req *call.Request, stores Sto
 	switch {
 	case !isTag(f.Tag):
 		return f, rest.InvalidError(invalidTag)
-	case f.Result != "" && !slices.Contains(batches.Results, f.Result) && !slices.Contains(batches.FollowUps, f.Result):
-		return f, rest.InvalidError("result must be delivered, read, answered, opted_out, undelivered, unread or unanswered")
+	case f.Result != "" && !slices.Contains(batches.Results, f.Result) && !slices.Contains(batches.Uncounted, f.Result):
+		return f, rest.InvalidError("result must be delivered, read, answered, opted_out, undelivered, unread, unanswered, replaced or current")
 	case !isErrorCode.MatchString(f.ErrorCode):
 		return f, rest.InvalidError("error must be an error code, such as NOT_ON_WHATSAPP")
 	}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -43,11 +44,15 @@ type numberBody struct {
 	Corrected bool    `json:"corrected"`
 	NewChat   bool    `json:"new_chat"`
 	Message   string  `json:"message,omitempty"`
+
+	// An invalid result may have one of these fields.
+	Candidates []string `json:"candidates,omitempty"`
+	Unlisted   string   `json:"unlisted_number,omitempty"`
 }
 
 // checkNumbers handles POST /outbox/check.
 func (h *handler) checkNumbers(ctx context.Context, req *call.Request, stores Stores) call.Response {
-	f := api.ReadFields(req, "to", "default_country", "national", "forecast")
+	f := api.ReadFields(req, "to", "default_country", "national", "allow_unlisted", "forecast")
 	body := checksBody{Results: readNumbers(&f)}
 	draft := readDraft(&f)
 	if f.Problem != "" {
@@ -82,9 +87,8 @@ func (h *handler) checkNumbers(ctx context.Context, req *call.Request, stores St
 
 // readNumbers returns the numbers of a request, with the verdicts that don't depend on the account.
 func readNumbers(f *api.Fields) []numberBody {
-	country := f.Country()
-	national := f.Bool("national")
-	if national && country == "" {
+	reader := numberReader{country: f.Country(), national: f.Bool("national"), allowUnlisted: f.Bool("allow_unlisted")}
+	if reader.national && reader.country == "" {
 		f.Fail("national requires default_country")
 	}
 	var list []json.RawMessage
@@ -98,13 +102,49 @@ func readNumbers(f *api.Fields) []numberBody {
 		if !jsonbody.IsNull(raw) && !strings.ContainsRune(`"-0123456789`, rune(raw[0])) { // null stands for an empty cell
 			f.Fail("to: item %d must be a string or a number", i+1)
 		}
-		results[i] = checkNumber(jsonbody.Literal(raw), country, national)
+		results[i] = reader.checkCell(jsonbody.Literal(raw))
 	}
 	return results
 }
 
-func checkNumber(text, country string, national bool) numberBody {
-	number, corrected, err := numberplan.Check(text, country, national)
+// numberReader reads numbers with the options of one request.
+type numberReader struct {
+	country       string
+	national      bool
+	allowUnlisted bool
+}
+
+// checkCell checks a text that may have words around its number, or several numbers.
+func (r numberReader) checkCell(cell string) numberBody {
+	found := numberplan.Find(cell, r.country)
+	if len(found) == 1 {
+		result := r.checkNumber(found[0])
+		result.To = cell
+		result.Corrected = result.Corrected || result.Number != nil && found[0] != cell
+		return result
+	}
+
+	// A person picks among the full numbers, so doubtful ones are offered too.
+	lenient := numberReader{country: r.country, national: true, allowUnlisted: true}
+	result := numberBody{To: cell, Verdict: "invalid", Message: "The text has several numbers; choose one"}
+	for _, text := range found {
+		if number := lenient.checkNumber(text).Number; number != nil && !slices.Contains(result.Candidates, *number) {
+			result.Candidates = append(result.Candidates, *number)
+		}
+	}
+	return result
+}
+
+func (r numberReader) checkNumber(text string) numberBody {
+	number, corrected, err := numberplan.Check(text, r.country, r.national)
+	if unlisted, ok := errors.AsType[numberplan.UnlistedError](err); ok {
+		if !r.allowUnlisted {
+			return numberBody{To: text, Verdict: "invalid", Message: "The recipient " + err.Error(), Unlisted: "+" + unlisted.Number}
+		}
+		number = unlisted.Number
+		err = nil
+	}
+
 	verdict := "invalid"
 	switch {
 	case err == nil:
@@ -176,15 +216,13 @@ func addStandings(ctx context.Context, req *call.Request, stores Stores, results
 
 // numberWarning explains why an item's recipient is probably not the person who was meant, or returns "".
 func numberWarning(to string) string {
-	number, err := phonenumber.Parse(to)
+	number, err := numberplan.Parse(to)
 	if err != nil {
 		return "" // a JID
 	}
 
-	meant, corrected, err := numberplan.Check(to, "", false)
+	_, _, err = numberplan.Check(to, "", false)
 	switch {
-	case corrected:
-		return fmt.Sprintf("The message goes to +%s, which has a prefix for domestic calls; write +%s", number, meant)
 	case phonenumber.LooksNational(to):
 		return fmt.Sprintf("The message goes to +%s; if the number lacks its country code, add it, or pass default_country", number)
 	case err != nil:

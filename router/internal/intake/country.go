@@ -98,7 +98,7 @@ func countryField(body fields) string {
 func isCallersOwnField(body fields, to string) bool {
 	_, isCountry := numberplan.Country(jsonbody.Literal(body[countryField(body)]))
 	isText := jsonbody.IsNull(body["type"]) || jsonbody.Literal(body["type"]) == "text"
-	number, _ := phonenumber.Parse(to)
+	number, _ := numberplan.Parse(to)
 	return isText && !isCountry && (strings.Contains(to, "@") || phonenumber.HasPlus(to) || numberplan.IsValid(number))
 }
 

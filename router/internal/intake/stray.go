@@ -12,8 +12,8 @@ import (
 	"strconv"
 	"strings"
 
+	"session-manager/node/lib/numberplan"
 	"session-manager/node/lib/parse"
-	"session-manager/node/lib/phonenumber"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
 )
@@ -123,7 +123,7 @@ func isUnderstood(req *call.Request, name string, raw json.RawMessage) bool {
 func isSame(a, b string) bool {
 	canonical := func(text string) string {
 		user, _, _ := strings.Cut(text, "@")
-		if number, err := phonenumber.Parse(user); err == nil {
+		if number, err := numberplan.Parse(user); err == nil {
 			return number
 		}
 		if n, ok := parse.Int(text); ok {

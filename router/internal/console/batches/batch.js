@@ -23,6 +23,9 @@ export function Batch({batch, cliente, maySend, reload}) {
   const {tag, counts} = batch;
   const isPaused = batch.paused || batch.waiting_for === "paused";
 
+  // A replaced item would make its recipient appear twice, and once as canceled.
+  const current = /** @type {Record<string, string>} */ (counts.replaced ? {result: "current"} : {});
+
   /** @param {Record<string, string>} filter */
   const linkTo = filter => `${href("accounts", cliente, "outbox")}?${new URLSearchParams({tag, ...filter})}`;
 
@@ -41,7 +44,7 @@ export function Batch({batch, cliente, maySend, reload}) {
       ${isPaused ? t("Resume|batch") : t("Pause|batch")}
     <//>`}
     <${Menu} small label=${t("Actions for {name}", {name: tag})} items=${[
-      ...csvDownloads(cliente, {tag}),
+      ...csvDownloads(cliente, {tag, ...current}),
       isOpen && {label: t("Change expiry"), icon: "clock", onSelect: () => setExtending(true)},
       isOpen && {label: t("Cancel queued messages"), icon: "ban", danger: true, onSelect: () => cancelTag(cliente, tag, reload)},
     ]} />`;
@@ -50,7 +53,7 @@ export function Batch({batch, cliente, maySend, reload}) {
       action=${isOpen && html`<${Button} small onClick=${() => setExtending(true)}>${t("Change expiry")}<//>`}>
       ${t("The account's limits will probably let some of these messages expire.")}
     <//>`}
-    <${Progress} batch=${batch} linkTo=${linkTo} />
+    <${Progress} batch=${withoutReplaced(batch)} current=${current} linkTo=${linkTo} />
     <ul class="plain batch-results">${Object.entries(results).map(([result, label]) => html`<li key=${result}>
       <a href=${linkTo({result})} data-count=${result}><span>${label}</span> <b>${formatCount(countOf(batch, result))}</b></a>
     </li>`)}</ul>
@@ -86,8 +89,11 @@ function outlookOf({waiting_for: reason, estimated_finish_at: finish, expires_at
 
 const barOrder = ["sent", "failed", "expired", "canceled", "sending", "queued"];
 
-/** @param {{batch: Summary, linkTo: LinkTo}} props */
-function Progress({batch, linkTo}) {
+/** @param {Summary} batch */
+const withoutReplaced = batch => ({...batch, counts: {...batch.counts, canceled: batch.counts.canceled - countOf(batch, "replaced")}});
+
+/** @param {{batch: Summary, current: Record<string, string>, linkTo: LinkTo}} props */
+function Progress({batch, current, linkTo}) {
   const total = sizeOf(batch);
   const done = total - batch.counts.queued - batch.counts.sending;
   const shown = barOrder.filter(state => countOf(batch, state) > 0);
@@ -98,10 +104,17 @@ function Progress({batch, linkTo}) {
     </div>
     <ul class="plain batch-states">
       ${shown.map(state => html`<li key=${state} class=${toneOf(state)}>
-        <a href=${linkTo({state})} data-count=${state}>${states[state].filter} <b>${formatCount(countOf(batch, state))}</b></a>
+        <a href=${linkTo(state === "canceled" ? {state, ...current} : {state})} data-count=${state}>
+          ${states[state].filter} <b>${formatCount(countOf(batch, state))}</b>
+        </a>
       </li>`)}
-      <li class="batch-total"><a href=${linkTo({})} data-count="all">${t("Total")} <b>${formatCount(total)}</b></a></li>
+      <li class="batch-total"><a href=${linkTo(current)} data-count="all">${t("Total")} <b>${formatCount(total)}</b></a></li>
     </ul>
+    ${countOf(batch, "replaced") > 0 && html`<div class="batch-states">
+      <a href=${linkTo({result: "replaced"})} data-count="replaced">
+        ${t("Replaced by a correction, and not counted:")} <b>${formatCount(countOf(batch, "replaced"))}</b>
+      </a>
+    </div>`}
   </div>`;
 }
 

@@ -19,6 +19,7 @@ export default {
   "Pause|batch": "Pausar",
   "People to follow up:": "Personas para seguimiento:",
   "Queued messages that haven't left by then are dropped.": "Los mensajes en cola que no hayan salido para entonces se descartan.",
+  "Replaced by a correction, and not counted:": "Reemplazados por una corrección, sin contar:",
   "Resume|batch": "Reanudar",
   "Send until": "Enviar hasta",
   "Sending|batch": "Enviando",

@@ -1,4 +1,5 @@
 export default {
+  "A newer message to this person took its place.": "Un mensaje más reciente para esta persona ocupó su lugar.",
   "A phone number with its country code, or a group's ID.": "Un número de teléfono con el código de país, o el ID de un grupo.",
   "Accepted on a retry": "Aceptado al reintentar",
   "Actions": "Acciones",
@@ -48,6 +49,7 @@ export default {
   "Not delivered|items": "Sin entregar",
   "Not read|items": "Sin leer",
   "Nothing is waiting to be sent": "No hay nada pendiente de envío",
+  "Not replaced|items": "No reemplazados",
   "Opted out|item": "Se dio de baja",
   "Opted out|items": "Bajas",
   "Outbox": "Bandeja de salida",
@@ -62,6 +64,8 @@ export default {
   "Rejected {n} times": "Rechazado {n} veces",
   "Rejected|request": "Rechazado",
   "Request ID": "ID de la solicitud",
+  "Replaced|item": "Reemplazado",
+  "Replaced|items": "Reemplazados",
   "Schedule a text": "Programar un texto",
   "Scheduled for {time}.": "Programado para el {time}.",
   "Send at": "Enviar el",

@@ -10,7 +10,7 @@ import {Async, Button, confirm, Empty, LoadMore, Menu, Notice, SearchInput, Segm
 import {cancelTag, csvDownloads} from "./commands.js";
 import {RejectedSends} from "./rejected.js";
 import {ScheduleDialog} from "./schedule.js";
-import {followUps, results, states, Status} from "./status.js";
+import {followUps, results, states, Status, versions} from "./status.js";
 
 /** @typedef {import("#api").OutboxItem} Item */
 
@@ -44,7 +44,8 @@ function Items({me, cliente, query, version, schedule}) {
   const [typed, setTyped] = useState(query.get("tag") ?? "");
   const tag = useDebounced(typed === query.get("tag") ? typed : typed.trim());
   const filter = {state, tag, result, error};
-  const pages = usePages("outbox", "items", {cliente, query: {...filter, limit: 50}, every: result ? 30_000 : 3000});
+  const every = result && !versions[result] ? 30_000 : 3000;
+  const pages = usePages("outbox", "items", {cliente, query: {...filter, limit: 50}, every});
   useEffect(() => {
     if (version) pages.reload();
   }, [version]);
@@ -63,8 +64,7 @@ function Items({me, cliente, query, version, schedule}) {
   const columns = [
     {title: t("Recipient"), class: "outbox-recipient", cell: item => html`
       <a href=${href("accounts", cliente, "inbox", addressOf(item))}><strong>${formatPhone(item.phone ?? item.to)}</strong></a>
-      ${item.name && html`<div class="outbox-name"><bdi>${item.name}</bdi></div>`}
-      ${item.callback_data && html`<small class="outbox-content" dir="auto">${item.callback_data}</small>`}
+      <${Names} item=${item} />
       ${item.content && html`<small class="outbox-content" dir="auto">${summaryOf(item.content)}</small>`}`},
     {title: t("Status"), class: "outbox-status", cell: item => html`
       <${Status} item=${item} />
@@ -82,11 +82,13 @@ function Items({me, cliente, query, version, schedule}) {
   ];
 
   const options = [...Object.entries(states).map(([value, {filter}]) => ({value, label: filter})), {value: "", label: t("All|messages")}];
-  const narrowed = state === unsent ? t("Failed or expired") : results[result] ?? followUps[result] ?? (error && causeOf({code: error}));
+  const resultName = results[result] ?? followUps[result] ?? versions[result];
+  const narrowed = state === unsent ? t("Failed or expired") : resultName ?? (error && causeOf({code: error}));
   const showsRejected = (state === unsent || state === "failed") && !tag && !error;
   return html`
     <div class="toolbar">
-      <${Segmented} id="outbox-states" label=${t("Status")} value=${narrowed ? null : state} options=${options} onChange=${setState} />
+      <${Segmented} id="outbox-states" label=${t("Status")} value=${narrowed && !versions[result] ? null : state}
+        options=${options} onChange=${setState} />
       <${SearchInput} id="outbox-tag" label=${t("Filter by exact tag")} maxlength="128" value=${typed} onInput=${setTyped} />
       <div class="outbox-add row">
         <${Menu} id="outbox-csv" label=${t("Download CSV")} items=${csvDownloads(cliente, filter)}>CSV<//>
@@ -106,8 +108,18 @@ function Items({me, cliente, query, version, schedule}) {
     <//></div>`;
 }
 
+/** Names prefers the name in a sheet's row, as in "Row 12: Ana Ruiz", because the phone may be a relative's. @param {{item: Item}} props */
+function Names({item}) {
+  const [, row, inSheet] = /^((?:Row|Fila) [\d.,]+): (.+)$/s.exec(item.callback_data ?? "") ?? [];
+  const name = inSheet ?? item.name;
+  const note = [row ?? item.callback_data, item.name && item.name !== name && `WhatsApp: ${item.name}`].filter(Boolean).join(" · ");
+  return html`
+    ${name && html`<div class="outbox-name"><bdi>${name}</bdi></div>`}
+    ${note && html`<small class="outbox-content" dir="auto">${note}</small>`}`;
+}
+
 /** addressOf returns an item's recipient as the inbox writes it. @param {Item} item */
-const addressOf = ({to}) => to.includes("@") ? to.replace("@c.us", "") : to.replace(/\(0\)|\D/g, "").replace(/^00/, "");
+const addressOf = ({to, phone}) => to.includes("@") ? to.replace("@c.us", "") : phone ?? to.replace(/\(0\)|\D/g, "").replace(/^00/, "");
 
 /** @param {NonNullable<Item["content"]>} content */
 const summaryOf = ({text, caption, filename}) => [filename, text ?? caption].filter(Boolean).join(" · ").slice(0, 300);

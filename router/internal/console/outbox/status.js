@@ -22,11 +22,18 @@ export const results = {
 /** The names of the sent items whose recipients have neither answered nor opted out. @type {Record<string, string>} */
 export const followUps = {undelivered: t("Not delivered|items"), unread: t("Not read|items"), unanswered: t("Not answered|items")};
 
+/** The names of the items that a newer one has replaced, and of all others. @type {Record<string, string>} */
+export const versions = {replaced: t("Replaced|items"), current: t("Not replaced|items")};
+
 /** @type {Record<string, string>} */
 const acks = {DEVICE: t("Delivered|message"), READ: t("Read|message"), PLAYED: t("Played|message")};
 
 /** @param {{item: import("#api").OutboxItem}} props */
 export function Status({item}) {
+  if (item.replaced_by) {
+    return html`<${Badge} tone="neutral">${t("Replaced|item")}<//><small>${t("A newer message to this person took its place.")}</small>`;
+  }
+
   const {label, tone} = states[item.state] ?? {label: item.state, tone: "neutral"};
   const wait = waitOf(item.waiting_for);
   const facts = [wait?.text, acks[item.ack_name ?? ""], item.answered_at && t("Answered|item"), item.opted_out_at && t("Opted out|item")];
@@ -35,5 +42,6 @@ export function Status({item}) {
       <${Badge} tone=${wait?.isHeldUp ? "warn" : tone}>${label}<//>
       <span class="muted">${facts.filter(Boolean).join(" · ")}</span>
     </div>
+    ${item.answer && html`<blockquote class="outbox-answer" dir="auto">${item.answer}</blockquote>`}
     ${item.error && html`<small class="break" title="${item.error.code}: ${item.error.message}">${causeOf(item.error)}</small>`}`;
 }

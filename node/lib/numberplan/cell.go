@@ -1,0 +1,66 @@
+package numberplan
+
+import (
+	"errors"
+	"regexp"
+	"strings"
+	"unicode"
+
+	"session-manager/node/lib/phonenumber"
+)
+
+// maxCell is the length in bytes of the longest text that is searched for numbers.
+const maxCell = 200
+
+// digitRun matches digits with the punctuation of a phone number. It includes letters that touch them, which may be mistyped digits.
+var digitRun = regexp.MustCompile(`(?:\(?\+[\pZ\p{Cf}(]*|\(|[A-Za-z])?\p{Nd}(?:[\p{Nd}\p{Pd}\pZ\p{Cf}./()−]*\p{Nd})?[A-Za-z]?`)
+
+// Find returns the numbers in a spreadsheet's cell as they are written there, such as the two in "Cel: 11 5555-0101 / 11 5555-0102".
+// If it finds none, it returns the whole cell, so that Check can say what is wrong with it. country may be empty.
+func Find(cell, country string) []string {
+	whole := []string{cell}
+	if len(cell) > maxCell || strings.Contains(cell, "@") || rounded.MatchString(strings.TrimSpace(cell)) || isNumber(cell, country) {
+		return whole
+	}
+
+	var found []string
+	for _, run := range digitRun.FindAllString(cell, -1) {
+		numbers := splitRun(run, country)
+		if numbers == nil && phonenumber.HasPlus(run) { // the following digits may belong to this country code
+			return whole
+		}
+		found = append(found, numbers...)
+	}
+	if found == nil {
+		return whole
+	}
+	return found
+}
+
+// splitRun returns the numbers of which a run consists, or nil if digits are left over. Part of a mistyped number may be someone else's.
+func splitRun(run, country string) []string {
+	if isNumber(run, country) {
+		return []string{run}
+	}
+
+	for _, separators := range []string{"/", " -"} {
+		for i, r := range run {
+			if !strings.ContainsRune(separators, r) || !isNumber(run[:i], country) {
+				continue
+			}
+
+			rest := strings.TrimLeftFunc(run[i:], func(r rune) bool { return r != '(' && !unicode.IsDigit(r) })
+			if others := splitRun(rest, country); others != nil {
+				return append([]string{strings.TrimSpace(run[:i])}, others...)
+			}
+			return nil
+		}
+	}
+	return nil
+}
+
+func isNumber(text, country string) bool {
+	_, _, err := Check(text, country, true)
+	_, isUnlisted := errors.AsType[UnlistedError](err)
+	return err == nil || isUnlisted
+}
