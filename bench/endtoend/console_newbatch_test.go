@@ -221,7 +221,7 @@ func TestNewBatchDropsAFilterThatTheNextSheetLacks(t *testing.T) {
 
 func TestNewBatchWarnsAboutOneTextForSeveralDays(t *testing.T) {
 	_, b := openNewBatch(t)
-	b.fillBatch("Name\tPhone\tDay\tTime\nAna\t51988880103\t5/1/27\t10:00\nBen\t51988880104\t12/1/27\t10:00")
+	b.fillBatch(patientsWith("Time\tDay", "10:00\t"+daysFromNow(3).Format("2/1/06"), "10:00\t"+daysFromNow(10).Format("2/1/06")))
 	b.previewBatch()
 	b.waitText("batch-summary", "Day has several dates")
 

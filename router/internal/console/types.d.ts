@@ -53,4 +53,22 @@ interface Sheet {
   exact: string[][];
   /** How many rows of an xlsx file were left empty because they are hidden or filtered out. */
   hiddenRows?: number;
+  /** The indexes of the hidden columns. */
+  hiddenColumns?: number[];
+  /** What an xlsx file says about some of the cells, at the same indexes. */
+  details?: (CellDetails | undefined)[][];
+  /** Whether the workbook was saved with this sheet open. */
+  isActive?: boolean;
+  /** The encoding of a CSV file that isn't Unicode. */
+  encoding?: string;
+  /** Why the sheet can't be read. It then has no rows. */
+  problem?: string;
+}
+
+interface CellDetails {
+  /** A date's day, such as "2027-01-04", whatever its format shows. */
+  day?: string;
+  struck?: boolean;
+  /** Whether the cell is empty because its formula has no result. */
+  uncalculated?: boolean;
 }

@@ -5,34 +5,52 @@ import {t} from "../lib/i18n.js";
 import {html, useMemo, useState} from "../lib/preact.js";
 import {Button, Card, Checkbox, Field, Form, Loading, Notice} from "../lib/ui.js";
 import {readFile, readPasted} from "../sheets/read.js";
+import {dateColumns, dayNames} from "./dates.js";
 import {Select, Source, Template} from "./fields.js";
 import {makePlan} from "./plan.js";
-import {countries, guessCountry, guessLocale, locales, zone} from "./regions.js";
-import {badField, cellOf, filled, guessHeader, guessPhone, maxHeaderRow, tableOf, unmentionedDates} from "./table.js";
+import {countries, encodings, guessCountry, guessEncoding, guessLocale, localesWith, zone} from "./regions.js";
+import {rememberChoices, rememberedDraft, rememberedRoles} from "./remembered.js";
+import {badField, cellOf, filled, guessHeader, guessName, guessPhone, isPhone, markStruck, maxHeaderRow, tableOf} from "./table.js";
+import {warningsOf} from "./warnings.js";
 
 /** @typedef {ReturnType<typeof newDraft>} Draft The user's choices. Columns are names, and times are datetime-local values. */
 /** @typedef {import("./fields.js").Edit} Edit */
+
+/** In the form, an empty column is remembered or guessed, and this one means none. No column's name has braces. */
+const none = "{}";
 
 /** The choices that belong to one sheet. While they are empty, they are guessed. */
 const guessed = {header: "", phone: "", name: ""};
 
 /** The country and the locale are guessed too, but stay when the sheet is replaced. */
 const newDraft = () => ({
-  ...guessed, sheet: "", locale: "", country: "", filterColumn: "", filterValue: "", allowSeveral: false,
+  ...guessed, sheet: "", encoding: "", locale: "", country: "", filterColumn: "", filterValue: "", allowSeveral: false,
   text: "", sendAt: "", expiresAt: "", tag: "",
 });
 
-/** Until the page is reloaded, a corrected sheet gets the account's last text, format and filter. @type {Map<string, Partial<Draft>>} */
-const lastChoices = new Map();
+/** @param {string} cliente @param {Draft} [resumed] @returns {Draft} */
+function firstDraft(cliente, resumed) {
+  if (!resumed) return {...newDraft(), ...rememberedDraft(cliente)};
+  return {...newDraft(), ...resumed, name: resumed.name || none, filterColumn: resumed.filterColumn || none};
+}
+
+/**
+ * rolesOf returns the columns that the user chose, or chose last time, or that are likely.
+ * @param {string} cliente @param {import("./table.js").Table} table @param {Draft} draft
+ */
+function rolesOf(cliente, table, draft) {
+  const usual = {phone: guessPhone(table), name: guessName(table), filterColumn: "", ...rememberedRoles(cliente, table)};
+  const column = (/** @type {keyof usual} */ role) => table.columns.find(name => name === (draft[role] || usual[role])) ?? "";
+  return {phone: column("phone"), name: column("name"), filterColumn: column("filterColumn")};
+}
 
 /**
  * otherValues lists the values that the filter leaves out. The rarest come first, because they may be other spellings of the chosen one.
- * @param {import("./table.js").Table} table @param {Draft} draft
+ * @param {string[]} values @param {Draft} draft
  */
-function otherValues({columns, rows}, {filterColumn, filterValue}) {
+function otherValues(values, {filterColumn, filterValue}) {
   const counts = new Map();
-  for (const row of filterColumn ? rows : []) {
-    const value = cellOf(row, columns, filterColumn);
+  for (const value of filterColumn ? values : []) {
     if (value !== filterValue) counts.set(value, (counts.get(value) ?? 0) + 1);
   }
 
@@ -63,52 +81,45 @@ function validate({text, sendAt, expiresAt}, columns, resumed) {
 /** @param {{cliente: string, resumed?: Draft, onPlan: (plan: import("./plan.js").Plan) => void}} props */
 export function BatchForm({cliente, resumed, onPlan}) {
   const [source, setSource] = useState(/** @type {File | string} */ (""));
-  const [draft, setDraft] = useState(() => resumed ?? {...newDraft(), ...lastChoices.get(cliente)});
+  const [draft, setDraft] = useState(() => firstDraft(cliente, resumed));
   const change = (/** @type {Partial<Draft>} */ changes) => setDraft(old => ({...old, ...changes}));
 
   const usualCountry = useLoad(() => guessCountry(cliente), [cliente]);
   const country = draft.country || (usualCountry.data ?? "");
   const locale = draft.locale || guessLocale(country);
+  const usualEncoding = guessEncoding(country);
 
   const file = source instanceof File ? source : null;
   const {data: sheets = [], error, loading} = useLoad(async () => {
     if (!source) return [];
-    return source instanceof File ? readFile(source, locale) : readPasted(source);
-  }, [source, file && locale]);
-  const sheet = sheets.find(({name}) => name === draft.sheet) ?? sheets.at(0);
+    return source instanceof File ? readFile(source, locale, {usual: usualEncoding, chosen: draft.encoding}) : readPasted(source);
+  }, [source, file && locale, file && usualEncoding, draft.encoding]);
+  const sheet = sheets.find(({name}) => name === draft.sheet) ?? sheets.find(({isActive}) => isActive) ?? sheets.at(0);
   const header = sheet ? Number(draft.header || guessHeader(sheet)) : 0;
-  const table = useMemo(() => sheet ? tableOf(sheet, header) : {columns: [], rows: []}, [sheet, header]);
+  const table = useMemo(() => sheet ? tableOf(sheet, header) : {columns: [], rows: [], hidden: []}, [sheet, header]);
   const {columns, rows} = table;
-  const phone = draft.phone || guessPhone(table);
+  const roles = rolesOf(cliente, table, draft);
+  const {phone, filterColumn} = roles;
 
-  const filterColumn = columns.includes(draft.filterColumn) ? draft.filterColumn : ""; // it may be from another sheet
-  const values = filled([...new Set(rows.map(row => cellOf(row, columns, filterColumn)))]);
-  const selected = rows.filter(row => !filterColumn || cellOf(row, columns, filterColumn) === draft.filterValue);
+  const dates = useMemo(() => dateColumns(table, locale), [table, locale]);
+  const days = dayNames(dates.find(({name}) => name === filterColumn));
+  const values = rows.map(row => days.get(row.row) ?? cellOf(row, columns, filterColumn));
+  const selected = rows.filter((_, i) => !filterColumn || values[i] === draft.filterValue);
 
   async function submit() {
-    const complete = withDefaults({...draft, phone, country, locale, filterColumn});
+    const complete = withDefaults({...draft, ...roles, country, locale});
     validate(complete, columns, resumed);
-    lastChoices.set(cliente, {text: draft.text, locale: draft.locale, filterColumn});
+    if (!columns.some(isPhone)) rememberChoices(cliente, draft, roles, columns); // or the text's fields are a person's cells
 
-    const name = unmentionedDates(draft.text, {columns, rows: selected});
-    const warnings = name
-      ? [t("The column {name} has several dates, but the text names none. Check that it is right for every row.", {name})] : [];
-    const plan = await makePlan(cliente, {columns, rows: selected}, complete);
-    onPlan({...plan, otherValues: otherValues(table, complete), sheetName: sheet?.name ?? "", warnings});
+    const warnings = warningsOf(table, selected, dates, complete);
+    const plan = await makePlan(cliente, {columns, rows: markStruck({columns, rows: selected}, complete)}, complete);
+    onPlan({...plan, otherValues: otherValues(values, complete), sheetName: sheet?.name ?? "", warnings});
   }
 
-  function clear() {
-    setSource("");
-    change(guessed);
-  }
-
-  if (usualCountry.loading) return html`<${Loading} />`;
-  if (!sheet) {
-    return html`<${Card} title=${t("1. Recipients")}>
-      ${resumed && html`<${Notice}>${t("Choose the same sheet again. Messages that are already in the batch won't be repeated.")}<//>`}
-      ${source && loading ? html`<${Loading} />` : html`<${Source} onChange=${setSource} />`}
-      ${error && html`<${Notice} tone="bad" role="alert">${error.message}<//>`}
-    <//>`;
+  /** @param {File | string} next */
+  function replace(next) {
+    if (source) change({...guessed, sheet: "", encoding: ""});
+    setSource(next);
   }
 
   /** @param {keyof Draft} name @param {Partial<Draft>} [reset] The choices that depend on this one. */
@@ -117,25 +128,46 @@ export function BatchForm({cliente, resumed, onPlan}) {
   /** @param {keyof Draft} name */
   const input = name => ({name, value: draft[name], onInput: (/** @type {Edit} */ e) => change({[name]: e.currentTarget.value})});
   const pairs = (/** @type {string[]} */ names) => names.map(name => [name, name]);
+  const labeled = columns.map(name => [name, table.hidden.some(other => other === name) ? t("{name} (hidden)", {name}) : name]);
+
+  const fileChoices = html`
+    ${sheets.length > 1 && html`
+      <${Select} label=${t("Sheet")} ...${choice("sheet", guessed)} value=${sheet?.name} options=${pairs(sheets.map(s => s.name))} />`}
+    ${(sheet?.encoding || error?.cause === "encoding") && html`<${Select} label=${t("Encoding")} ...${choice("encoding", guessed)}
+      value=${sheet?.encoding ?? draft.encoding} options=${encodings} hint=${t("Change it if letters look wrong.")} />`}`;
+
+  if (usualCountry.loading) return html`<${Loading} />`;
+  if (!sheet || sheet.problem) {
+    const problem = error?.message ?? sheet?.problem;
+    return html`<${Card} title=${t("1. Recipients")}>
+      ${resumed && html`<${Notice}>${t("Choose the same sheet again. Messages that are already in the batch won't be repeated.")}<//>`}
+      ${source && loading ? html`<${Loading} />` : html`<${Source} onChange=${replace} />`}
+      ${problem && html`<${Notice} tone="bad" role="alert">${problem}<//>`}
+      ${fileChoices}
+    <//>`;
+  }
 
   const headers = sheet.rows.slice(0, maxHeaderRow).map((cells, i) => [i + 1, `${i + 1}: ${filled(cells).join(", ").slice(0, 60)}`]);
+  const yearEnd = new Date(new Date().getFullYear(), 11, 31).toLocaleDateString(locale, {calendar: "gregory", numberingSystem: "latn"});
   const count = t("Rows: {selected} of {total}", {selected: formatCount(selected.length), total: formatCount(rows.length)});
   return html`<${Form} id="batch-form" autocomplete="off" submit=${t("Preview messages")} onSubmit=${submit}>
     <${Card} title=${t("1. Recipients")} description=${`${file?.name ?? t("Pasted cells")} · ${count}`}
-      actions=${html`<${Button} id="batch-replace" small onClick=${clear}>${t("Replace|sheet")}<//>`}>
+      actions=${html`<${Button} id="batch-replace" small onClick=${() => replace("")}>${t("Replace|sheet")}<//>`}>
       <div class="columns">
-        ${sheets.length > 1 && html`
-          <${Select} label=${t("Sheet")} ...${choice("sheet", guessed)} value=${sheet.name} options=${pairs(sheets.map(s => s.name))} />`}
+        ${fileChoices}
         <${Select} label=${t("Row with the column names")} ...${choice("header", guessed)} value=${header}
           options=${[[0, t("None|row")], ...headers]} />
-        ${sheet.name && html`<${Select} label=${t("Format of dates and numbers")} ...${choice("locale")} value=${locale} options=${locales}
-          hint=${t("December 31 is {date}.", {date: new Date(new Date().getFullYear(), 11, 31).toLocaleDateString(locale)})} />`}
-        <${Select} label=${t("Phone column")} ...${choice("phone")} value=${phone} options=${pairs(columns)} />
+        ${(sheet.name || dates.length > 0) && html`<${Select} label=${t("Format of dates and numbers")} ...${choice("locale")}
+          value=${locale} options=${localesWith(locale, guessLocale(country))} hint=${t("December 31 is {date}.", {date: yearEnd})} />`}
+        <${Select} label=${t("Phone column")} ...${choice("phone")} value=${phone} options=${labeled} />
+        <${Select} label=${t("Name column")} hint=${t("Shown in the results.")} ...${choice("name")} value=${roles.name || none}
+          options=${[[none, t("None|row")], ...labeled]} />
         <${Select} label=${t("Country")} hint=${t("For numbers without a country code.")} ...${choice("country")} value=${country}
           options=${countries} />
-        <${Select} label=${t("Send to")} ...${choice("filterColumn", {filterValue: ""})} value=${filterColumn}
-          options=${[["", t("All rows")], ...columns.map(name => [name, t("Rows where {name} is…", {name})])]} />
-        ${filterColumn && html`<${Select} label=${filterColumn} ...${choice("filterValue")} options=${pairs(values)} />`}
+        <${Select} label=${t("Send to")} ...${choice("filterColumn", {filterValue: ""})} value=${filterColumn || none}
+          options=${[[none, t("All rows")], ...columns.map(name => [name, t("Rows where {name} is…", {name})])]} />
+        ${filterColumn && html`<${Select} label=${filterColumn} ...${choice("filterValue")}
+          options=${pairs(filled([...new Set(values)]))} />`}
       </div>
       ${Boolean(sheet.hiddenRows) && html`<${Notice}>${t("Hidden rows, which get no message: {count}.", {count: sheet.hiddenRows})}<//>`}
       <${Checkbox} name="allowSeveral" label=${t("Allow several different messages to one number")} checked=${draft.allowSeveral}

@@ -1,7 +1,7 @@
 // The countries and regional formats that the form offers. Their names come from the browser.
 import {request} from "../lib/api.js";
 import {defaultCountry} from "../lib/country.js";
-import {language} from "../lib/i18n.js";
+import {language, t} from "../lib/i18n.js";
 
 export const zone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
@@ -26,7 +26,8 @@ const localeCodes = [...new Set([
   browserLocale, "de-DE", "en-GB", "en-IN", "en-US", "es-AR", "es-CL", "es-CO", "es-ES", "es-MX", "fr-FR", "it-IT", "pt-BR", "pt-PT",
 ])];
 
-export const locales = optionsOf(localeCodes, localeNames);
+/** localesWith returns the common formats and the given ones. @param {string[]} others */
+export const localesWith = (...others) => optionsOf([...new Set([...localeCodes, ...others])], localeNames);
 
 /**
  * guessCountry returns the code of the likeliest country of an account's recipients, or "". The time zone goes before the language, which
@@ -45,6 +46,36 @@ export function guessLocale(country) {
   if (!country) return browserLocale;
 
   const spoken = new Intl.Locale(`und-${country}`).maximize().language;
-  const ofLanguage = localeCodes.find(code => code.startsWith(`${spoken}-`) && code !== "en-US");
-  return localeCodes.find(code => code.endsWith(`-${country}`)) ?? ofLanguage ?? browserLocale;
+  const listed = localeCodes.find(code => code !== browserLocale && code.endsWith(`-${country}`));
+  const [own] = Intl.DateTimeFormat.supportedLocalesOf(listed ?? `${spoken}-${country}`);
+
+  // For a language or a kind of English that it lacks, Intl falls back to the US's order.
+  return own && new Intl.DateTimeFormat(own).resolvedOptions().locale !== "en" ? own : "en-GB";
+}
+
+/** The encodings of Excel's plain CSV, each with the scripts or languages that use it. The first match counts. */
+const codePages = [
+  {code: "windows-1251", label: t("Cyrillic"), users: /Cyrl/},
+  {code: "windows-1256", label: t("Arabic"), users: /Arab/},
+  {code: "windows-1257", label: t("Baltic"), users: /^(et|lt|lv)-/},
+  {code: "windows-1250", label: t("Central European"), users: /^(bs|cs|hr|hu|pl|ro|sk|sl|sq|sr|tk)-/},
+  {code: "windows-1253", label: t("Greek"), users: /Grek/},
+  {code: "windows-1255", label: t("Hebrew"), users: /Hebr/},
+  {code: "shift_jis", label: t("Japanese"), users: /Jpan/},
+  {code: "euc-kr", label: t("Korean"), users: /Kore/},
+  {code: "gbk", label: t("Simplified Chinese"), users: /Hans/},
+  {code: "windows-874", label: t("Thai"), users: /Thai/},
+  {code: "big5", label: t("Traditional Chinese"), users: /Hant/},
+  {code: "windows-1254", label: t("Turkish"), users: /^(az|tr|uz)-/},
+  {code: "windows-1258", label: t("Vietnamese"), users: /^vi-/},
+  {code: "windows-1252", label: t("Western European"), users: /./},
+  {code: "macintosh", label: t("Western European")},
+];
+
+export const encodings = codePages.map(({code, label}) => [code, `${label} (${code})`]).sort((a, b) => a[1].localeCompare(b[1], language));
+
+/** guessEncoding returns the encoding that Windows uses in a country. @param {string} country */
+export function guessEncoding(country) {
+  const {baseName} = new Intl.Locale(country ? `und-${country}` : browserLocale).maximize();
+  return codePages.find(({users}) => users?.test(baseName))?.code;
 }

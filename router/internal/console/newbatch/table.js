@@ -1,13 +1,19 @@
 // Finds the table in a sheet, and fills a text's {Column} fields from its rows.
 
-/** @typedef {{row: number, cells: string[], exact: string[], struck?: boolean}} Row A row that isn't empty, with its number in the spreadsheet. */
-/** @typedef {{columns: string[], rows: Row[]}} Table */
+/**
+ * A Row isn't empty, and has its number in the spreadsheet.
+ * @typedef {{row: number, cells: string[], exact: string[], details?: (CellDetails | undefined)[], struck?: boolean}} Row
+ */
+/** @typedef {{columns: string[], rows: Row[], hidden?: string[]}} Table hidden names the columns that the spreadsheet doesn't show. */
 
 /** The column names must be in one of this many rows at the top. */
 export const maxHeaderRow = 20;
 
 const phoneName = /phone|\btel|fone|\bcel|m[oó][bv]il|whats/i;
 const mobileName = /\bcel|m[oó][bv]il|whats/i;
+const personName = /pa[ct]ient|client|customer|alumn|student|pasien|pacjent/i;
+const anyName = /\b(name|nombres?|nome?|nama|apellidos?|isim|soyad|nazwisko)\b/i;
+const staffName = /doctor|\bdra?\b|m[eé]dic|profes|provider/i;
 const date = /^(\d{4}-\d\d-\d\d|\d\d?[-.]\d\d?[-.]\d{4}|\d\d?\/\d\d?(\/\d{2,4})?)(?= |$)/;
 const field = /\{([^{}]*)\}/g;
 
@@ -15,7 +21,7 @@ const field = /\{([^{}]*)\}/g;
 const cellError = /^(#{3,}|#N\/[AD]|#[¡¿]?[\p{Lu}/0]+[!?]|Err:\d+)$/u;
 
 /** @param {string} cell */
-const isPhone = (cell = "") => /^'?[+(]*(\d[\s().-]*){8,15}$/.test(cell.trim()) && !date.test(cell.trim());
+export const isPhone = (cell = "") => /^'?[+(]*(\d[\s().-]*){8,15}$/.test(cell.trim()) && !date.test(cell.trim());
 
 /** filled returns the cells that aren't blank. @param {string[]} cells */
 export const filled = cells => cells.filter(cell => cell.trim());
@@ -37,30 +43,41 @@ export function tableOf(sheet, header) {
   const names = Array.from({length: width}, (_, i) => sheet.rows[header - 1]?.[i]?.replace(/[\s{}]+/g, " ").trim() || letterOf(i));
   const columns = names.map((name, i) => names.indexOf(name) === names.lastIndexOf(name) ? name : `${name} (${letterOf(i)})`);
 
-  const rows = sheet.rows.map((cells, i) => ({row: i + 1, cells, exact: sheet.exact[i]}));
-  return {columns, rows: rows.slice(header).filter(({cells}) => filled(cells).length > 0)};
+  const rows = sheet.rows.map((cells, i) => ({row: i + 1, cells, exact: sheet.exact[i], details: sheet.details?.[i]}));
+  const hidden = columns.filter((_, i) => sheet.hiddenColumns?.includes(i));
+  return {columns, hidden, rows: rows.slice(header).filter(({cells}) => filled(cells).length > 0)};
 }
 
 /** guessPhone returns the phone column's name, or "". Names count most, as ID numbers look like phone numbers. @param {Table} table */
-export function guessPhone({columns, rows}) {
+export function guessPhone({columns, rows, hidden = []}) {
   const sample = rows.slice(0, 100);
-  const numeric = columns.filter((_, i) => sample.some(row => isPhone(row.exact[i])));
-  const named = numeric.find(name => mobileName.test(name)) ?? [...numeric, ...columns].find(name => phoneName.test(name));
+  const visible = columns.filter(name => !hidden.includes(name));
+  const numeric = visible.filter(name => sample.some(row => isPhone(row.exact[columns.indexOf(name)])));
+  const named = numeric.find(name => mobileName.test(name)) ?? [...numeric, ...visible].find(name => phoneName.test(name));
   return named ?? (numeric.length === 1 ? numeric[0] : "");
+}
+
+/** guessName returns the column with the recipient's name, or "". @param {Table} table */
+export function guessName({columns, rows, hidden = []}) {
+  const sample = rows.slice(0, 100);
+  const possible = columns.filter((name, i) =>
+    !hidden.includes(name) && !staffName.test(name) && !phoneName.test(name) && sample.some(row => /^\p{L}[^\d@]+$/u.test(row.cells[i])));
+  const named = possible.filter(name => anyName.test(name));
+  return named.find(name => personName.test(name)) ?? named.at(0) ?? possible.find(name => personName.test(name)) ?? "";
 }
 
 /** cellOf returns a row's cell in the named column. @param {Row} row @param {string[]} columns @param {string} name */
 export const cellOf = (row, columns, name) => row.cells[columns.indexOf(name)]?.trim() ?? "";
 
+/** @param {import("./form.js").Draft} draft @param {string} name */
+export const usesColumn = (draft, name) => [draft.phone, draft.name, draft.filterColumn].includes(name) || draft.text.includes(`{${name}}`);
+
 /**
- * unmentionedDates returns a column with several dates, unless the text names a date. Such a text may say "today" to next week's rows.
- * @param {string} text @param {Table} table
+ * markStruck marks the rows in which a cell that the batch uses is struck through. A struck note cancels no appointment.
+ * @param {Table} table @param {import("./form.js").Draft} draft
  */
-export function unmentionedDates(text, {columns, rows}) {
-  const counts = columns.map((_, i) => new Set(rows.flatMap(row => row.cells[i]?.match(date)?.[0] ?? [])).size);
-  if (columns.some((name, i) => counts[i] > 0 && text.includes(`{${name}}`))) return undefined;
-  return columns.find((_, i) => counts[i] > 1);
-}
+export const markStruck = ({columns, rows}, draft) =>
+  rows.map(row => ({...row, struck: columns.some((name, i) => row.details?.[i]?.struck && usesColumn(draft, name))}));
 
 /** badField returns the first field that names no column, or a stray brace. @param {string} text @param {string[]} columns */
 export function badField(text, columns) {

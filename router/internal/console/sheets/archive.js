@@ -25,8 +25,9 @@ export class Archive {
   #unpack(path) {
     const [part] = Object.values(fflate.unzipSync(this.#bytes, {filter: entry => {
       if (entry.name.toLowerCase() !== path.toLowerCase()) return false;
-      this.#unpacked += Math.max(entry.size, entry.originalSize);
-      if (this.#unpacked > limits.unpackedBytes) throw new Rejection("unpacked");
+      const total = this.#unpacked + Math.max(entry.size, entry.originalSize);
+      if (total > limits.unpackedBytes) throw new Rejection("unpacked");
+      this.#unpacked = total;
       return true;
     }}));
     if (!part) throw new Rejection("damaged");

@@ -1,5 +1,5 @@
 // Reads spreadsheets. A worker does the parsing, so the page stays responsive and the libraries load only when they are needed.
-/** @import {Reason, Rejection} from "./table.js" */
+/** @import {Encodings, Failure, ParsedSheet, Reason, Rejection} from "./table.js" */
 import {t} from "../lib/i18n.js";
 import {limits} from "./table.js";
 
@@ -7,27 +7,34 @@ export {limits};
 
 /**
  * readFile returns the sheets of an xlsx or CSV file that are neither hidden nor empty. If there is none, or the file can't be read, it
- * throws an error with a translated message.
+ * throws an error with a translated message, whose cause is a Reason.
  * @param {File} file
  * @param {string} locale decides what an xlsx file leaves to the reader's system, such as short dates, weekdays and decimal marks
+ * @param {Encodings} [encodings]
  */
-export const readFile = (file, locale) => read(file, locale);
+export const readFile = (file, locale, encodings) => read(file, locale, encodings);
 
 /** readPasted is like readFile, for cells that were copied from a spreadsheet. @param {string} text */
 export const readPasted = text => read(text, "");
 
-/** @param {File | string} source @param {string} locale @returns {Promise<Sheet[]>} */
-async function read(source, locale) {
+/** @param {File | string} source @param {string} locale @param {Encodings} encodings @returns {Promise<Sheet[]>} */
+async function read(source, locale, encodings = {}) {
   const worker = new Worker(new URL("worker.js", import.meta.url), {type: "module"});
-  const {sheets, reason, details = {}} = await new Promise((resolve, reject) => {
+  /** @type {{sheets: ParsedSheet[], failure?: Failure}} */
+  const {sheets, failure} = await new Promise((resolve, reject) => {
     worker.onmessage = event => resolve(event.data);
     worker.onerror = () => reject(new Error(t("Part of the console couldn't be downloaded.")));
-    worker.postMessage({source, locale});
+    worker.postMessage({source, locale, encodings});
   }).finally(() => worker.terminate());
-  if (sheets) return sheets;
+  if (failure) throw new Error(describe(failure), {cause: failure.reason});
 
+  return sheets.map(sheet => ({...sheet, problem: sheet.failure && describe(sheet.failure)}));
+}
+
+/** @param {Failure} failure */
+function describe({reason, details}) {
   const problem = explain(reason, details);
-  throw new Error(details.sheet ? t("Sheet “{sheet}”: {problem}", {sheet: details.sheet, problem}) : problem);
+  return details.sheet ? t("Sheet “{sheet}”: {problem}", {sheet: details.sheet, problem}) : problem;
 }
 
 /** @param {Reason} reason @param {Rejection["details"]} details */

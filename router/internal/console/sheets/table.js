@@ -14,12 +14,22 @@ export class Rejection extends Error {
   }
 }
 
+/** @typedef {{reason: Reason, details: Rejection["details"]}} Failure An error in a form that the worker can post. */
+/** @typedef {Sheet & {failure?: Failure}} ParsedSheet */
+/** @typedef {{usual?: string, chosen?: string}} Encodings For a CSV file that isn't Unicode: the country's, and the user's choice. */
+
+/** @param {unknown} error @returns {Failure} */
+export const failureOf = error =>
+  error instanceof Rejection ? {reason: /** @type {Reason} */ (error.message), details: error.details} : {reason: "damaged", details: {}};
+
 /** Table collects the cells of a sheet. */
 export class Table {
   /** @type {string[][]} */
   #shown = [];
   /** @type {string[][]} */
   #exact = [];
+  /** @type {CellDetails[][]} */
+  #details = [];
   #width = 0;
 
   /** @param {string} name */
@@ -39,10 +49,21 @@ export class Table {
     this.#width = Math.max(this.#width, column);
   }
 
+  /** describe stores a cell's details. @param {number} row @param {number} column @param {CellDetails} details */
+  describe(row, column, details) {
+    if (row > limits.rows || column > limits.columns || !Object.values(details).some(Boolean)) return;
+    (this.#details[row - 1] ??= [])[column - 1] = details;
+  }
+
+  /** @param {number} row */
+  hasRow(row) {
+    return Boolean(this.#shown[row - 1]);
+  }
+
   /** toSheet returns the cells in rows of equal length. @returns {Sheet} */
   toSheet() {
     /** @param {string[][]} rows */
     const fill = rows => Array.from(rows, row => Array.from({length: this.#width}, (_, i) => row?.[i] ?? ""));
-    return {name: this.name, rows: fill(this.#shown), exact: fill(this.#exact)};
+    return {name: this.name, rows: fill(this.#shown), exact: fill(this.#exact), details: this.#details};
   }
 }

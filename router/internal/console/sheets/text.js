@@ -1,14 +1,17 @@
 // Reads CSV files and pasted cells.
+/** @import {Encodings} from "./table.js" */
 import Papa from "../thirdparty/papaparse.js";
 import {Rejection, Table} from "./table.js";
 
-/** readCSV reads a text file with any common separator. @param {Uint8Array} bytes */
-export function readCSV(bytes) {
-  const text = decode(bytes).replace(/\r*\n|\r/g, "\n");
+/** readCSV reads a text file with any common separator. @param {Uint8Array} bytes @param {Encodings} encodings */
+export function readCSV(bytes, encodings) {
+  const {content, encoding} = decode(bytes, encodings);
+  const text = content.replace(/\r*\n|\r/g, "\n");
   if (text.includes("\0")) throw new Rejection("encoding");
 
   const hint = /^"?sep=(.)"?\n/i.exec(text); // Excel obeys this line and doesn't show it
-  return hint ? parse(text.slice(hint[0].length), hint[1]) : parse(text, findSeparator(text));
+  const sheet = hint ? parse(text.slice(hint[0].length), hint[1]) : parse(text, findSeparator(text));
+  return {...sheet, encoding};
 }
 
 /** readClipboard reads tab-separated cells. @param {string} text */
@@ -56,16 +59,24 @@ const signsOfOtherEncoding = [
   /[\xc0-\xff]{4}/, // another alphabet
 ];
 
-/** decode reads UTF-8, UTF-16 with a byte order mark, or Windows-1252, which Excel's plain CSV uses. @param {Uint8Array} bytes */
-function decode(bytes) {
-  if (bytes[0] === 0xff && bytes[1] === 0xfe) return new TextDecoder("utf-16le").decode(bytes);
-  if (bytes[0] === 0xfe && bytes[1] === 0xff) return new TextDecoder("utf-16be").decode(bytes);
+// The other encodings have letters where those signs are, so fewer signs remain.
+const signOfDamage = /[\x80-\x9f\ufffd]|[A-Za-z][‚ƒ†‡ˆ‰‹›¢¤][a-z]/;
+
+/**
+ * decode reads UTF-8, UTF-16 with a byte order mark, or a Windows encoding, which Excel's plain CSV uses.
+ * @param {Uint8Array} bytes @param {Encodings} encodings
+ */
+function decode(bytes, {usual = "windows-1252", chosen}) {
+  if (bytes[0] === 0xff && bytes[1] === 0xfe) return {content: new TextDecoder("utf-16le").decode(bytes)};
+  if (bytes[0] === 0xfe && bytes[1] === 0xff) return {content: new TextDecoder("utf-16be").decode(bytes)};
 
   try {
-    return new TextDecoder("utf-8", {fatal: true}).decode(bytes);
+    return {content: new TextDecoder("utf-8", {fatal: true}).decode(bytes)};
   } catch {
-    const text = new TextDecoder("windows-1252").decode(bytes);
-    if (signsOfOtherEncoding.some(sign => sign.test(text))) throw new Rejection("encoding");
-    return text;
+    const encoding = chosen || usual;
+    const content = new TextDecoder(encoding).decode(bytes);
+    const signs = encoding === "windows-1252" ? signsOfOtherEncoding : [signOfDamage];
+    if (!chosen && signs.some(sign => sign.test(content))) throw new Rejection("encoding");
+    return {content, encoding};
   }
 }

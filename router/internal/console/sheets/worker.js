@@ -1,5 +1,6 @@
 // The worker that read.js starts. It tells the format from the content, because exported files often have the wrong extension.
-import {Rejection, limits} from "./table.js";
+/** @import {Encodings, ParsedSheet} from "./table.js" */
+import {Rejection, failureOf, limits} from "./table.js";
 import {readCSV, readClipboard} from "./text.js";
 import {readWorkbook} from "./xlsx.js";
 
@@ -14,8 +15,8 @@ const unsupported = {
 // An xlsx file with a password has the same container as an .xls file. It holds a stream with this name, in UTF-16.
 const encryptedStream = [..."EncryptedPackage"].join("\0");
 
-/** @param {File | string} source @param {string} locale */
-async function read(source, locale) {
+/** @param {File | string} source @param {string} locale @param {Encodings} encodings @returns {Promise<ParsedSheet[]>} */
+async function read(source, locale, encodings) {
   if (new Blob([source]).size > limits.bytes) throw new Rejection("bytes");
   if (typeof source === "string") return [readClipboard(source)];
 
@@ -26,14 +27,15 @@ async function read(source, locale) {
     if (signature.test(content.slice(0, 200))) throw new Rejection("format", {format});
   }
 
-  return content.startsWith("PK\x03\x04") ? readWorkbook(bytes, locale) : [readCSV(bytes)];
+  return content.startsWith("PK\x03\x04") ? readWorkbook(bytes, locale) : [readCSV(bytes, encodings)];
 }
 
-onmessage = async ({data: {source, locale}}) => {
+onmessage = async ({data: {source, locale, encodings}}) => {
   try {
-    const sheets = (await read(source, locale)).filter(sheet => sheet.rows.length);
-    postMessage(sheets.length ? {sheets} : {reason: "empty"});
+    const sheets = (await read(source, locale, encodings)).filter(sheet => sheet.rows.length || sheet.failure);
+    if (!sheets.length) throw new Rejection("empty");
+    postMessage(sheets.every(sheet => sheet.failure) ? {failure: sheets[0].failure} : {sheets});
   } catch (error) {
-    postMessage(error instanceof Rejection ? {reason: error.message, details: error.details} : {reason: "damaged"});
+    postMessage({failure: failureOf(error)});
   }
 };

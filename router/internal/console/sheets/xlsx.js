@@ -1,10 +1,13 @@
 // Reads the cells of an xlsx file as a spreadsheet shows them.
 /** @import {Tag} from "./archive.js" */
-import {format, getFormatFromId, isDateFormat, isValidFormat} from "../thirdparty/numfmt.js";
+import {format, getFormatFromId, getLocale, isDateFormat, isValidFormat} from "../thirdparty/numfmt.js";
 import {Archive} from "./archive.js";
-import {Rejection, Table, limits} from "./table.js";
+import {dateOrder} from "./dateorder.js";
+import {Rejection, Table, failureOf, limits} from "./table.js";
 
-/** @typedef {{locale: string, strings: string[], formats: string[], date1904: boolean}} Workbook */
+/** @typedef {{pattern: string, struck?: boolean}} Style */
+/** @typedef {{value: string, type: string, style: number, formula: boolean}} Cell */
+/** @typedef {{locale: string, strings: string[], styles: Style[], date1904: boolean}} Workbook */
 
 // A date is a number of days since 1900, or since 1904 in workbooks from old Macs.
 const daysTo1904 = 1462;
@@ -22,7 +25,10 @@ const unescapeText = text => text.replace(/_x([\da-f]{4})_/gi, (_, hex) => Strin
 /** columnOf returns 28 for "AB7". @param {string} reference */
 const columnOf = reference => [...reference.replace(/\d+$/, "")].reduce((n, letter) => n * 26 + parseInt(letter, 36) - 9, 0);
 
-/** readWorkbook returns the visible sheets. @param {Uint8Array} bytes @param {string} locale */
+/** rowOf returns 7 for "AB7". @param {string} reference */
+const rowOf = reference => Number(reference.replace(/^\D+/, ""));
+
+/** readWorkbook returns the visible sheets, each with its cells or its failure. @param {Uint8Array} bytes @param {string} locale */
 export function readWorkbook(bytes, locale) {
   const archive = new Archive(bytes);
   const main = archive.relationships("").find(part => part.type === "officeDocument")?.path ?? "";
@@ -30,28 +36,38 @@ export function readWorkbook(bytes, locale) {
   if (!main.includes("workbook")) throw new Rejection("damaged");
 
   /** @type {Workbook} */
-  const book = {locale, strings: [], formats: [], date1904: false};
+  const book = {locale, strings: [], styles: [], date1904: false};
   const parts = archive.relationships(main);
   for (const {type, path} of parts) {
     if (type === "sharedStrings") book.strings = readStrings(archive, path);
-    if (type === "styles") book.formats = readFormats(archive, path, locale);
+    if (type === "styles") book.styles = readStyles(archive, path, locale);
   }
 
-  /** @type {Sheet[]} */
-  const sheets = [];
-  let size = 0;
+  /** @type {Tag["attributes"][]} */
+  const tabs = [];
+  /** @type {number | undefined} */
+  let active;
   archive.walk(main, ({name, attributes}) => {
     if (name === "workbookPr") book.date1904 ||= isTrue(attributes.date1904);
-    if (name !== "sheet" || (attributes.state ?? "visible") !== "visible") return;
+    if (name === "workbookView") active ??= Number(attributes.activeTab ?? 0);
+    if (name === "sheet") tabs.push(attributes);
+  });
 
-    const sheet = readSheet(archive, parts.find(part => part.id === attributes.id)?.path ?? "", attributes.name, book);
-    sheets.push(sheet);
+  let size = 0;
+  return tabs.filter(({state = "visible"}) => state === "visible").map(tab => {
+    /** @type {import("./table.js").ParsedSheet} */
+    const sheet = {name: tab.name, rows: [], exact: [], isActive: tab === tabs[active ?? 0]};
+    try {
+      Object.assign(sheet, readSheet(archive, parts.find(part => part.id === tab.id)?.path ?? "", tab.name, book));
+    } catch (error) {
+      sheet.failure = failureOf(error);
+    }
 
     // Empty cells and repeated strings take little space in the file, but the page gets a copy of each, and a pointer to it.
     for (const row of sheet.rows) size += row.reduce((sum, cell) => sum + cell.length + 8, 0);
     if (size > limits.unpackedBytes) throw new Rejection("unpacked");
+    return sheet;
   });
-  return sheets;
 }
 
 /** @param {Archive} archive @param {string} path */
@@ -68,17 +84,29 @@ function readStrings(archive, path) {
   return strings;
 }
 
-/** readFormats returns the number format of each cell style. @param {Archive} archive @param {string} path @param {string} locale */
-function readFormats(archive, path, locale) {
-  /** @type {string[]} */
-  const formats = [];
+/** readStyles returns the styles of cells. @param {Archive} archive @param {string} path @param {string} locale */
+function readStyles(archive, path, locale) {
+  // numfmt puts the month first in the locales that it doesn't know.
+  const known = getLocale(locale);
+  const conventions = {...known, format: {...known?.format, dateOrder: {mdy: 0, dmy: 1}[dateOrder(locale)] ?? 2}};
+
+  /** @type {Style[]} */
+  const styles = [];
   const custom = new Map();
-  archive.walk(path, ({parent, attributes: {numFmtId = "0", formatCode}}) => {
+  const struckFonts = new Set();
+  let font = 0;
+  archive.walk(path, ({name, parent, attributes: {numFmtId = "0", fontId = "0", val = "1", formatCode}}) => {
+    if (name === "strike" && parent?.parent?.name === "fonts" && isTrue(val)) struckFonts.add(font);
+    if (parent?.name === "fonts") font++;
+
     // The locale of a currency, as in [$$-409], doesn't change the decimal mark in a spreadsheet, but it does in numfmt.
     if (parent?.name === "numFmts") custom.set(numFmtId, formatCode.replace(/(\[\$[^\]-]+)-[^\]]*/g, "$1"));
-    if (parent?.name === "cellXfs") formats.push(custom.get(numFmtId) ?? getFormatFromId(Number(numFmtId), locale));
+    if (parent?.name !== "cellXfs") return;
+
+    const pattern = custom.get(numFmtId) ?? getFormatFromId(Number(numFmtId), conventions);
+    styles.push({pattern: pattern && isValidFormat(pattern) ? pattern : "General", struck: struckFonts.has(Number(fontId))});
   });
-  return formats.map(pattern => pattern && isValidFormat(pattern) ? pattern : "General");
+  return styles;
 }
 
 /**
@@ -89,6 +117,9 @@ function readFormats(archive, path, locale) {
 function readSheet(archive, path, name, book) {
   const table = new Table(name);
   const hidden = new Set();
+  const hiddenColumns = new Set();
+  /** @type {Map<string, Cell>} */
+  const cells = new Map(); // also those of hidden rows, where a merged cell may start
   let lastRow = 0; // rows and cells may omit their positions
   let column = 0;
   let cell = {value: "", formula: false};
@@ -100,22 +131,68 @@ function readSheet(archive, path, name, book) {
       lastRow = Number(tag.attributes.r ?? lastRow + 1);
       column = 0;
     }
+    if (tag.name === "col" && (isTrue(tag.attributes.hidden) || Number(tag.attributes.width) === 0)) {
+      for (let i = 0; i < limits.columns; i++) {
+        if (i + 1 >= Number(tag.attributes.min) && i < Number(tag.attributes.max)) hiddenColumns.add(i);
+      }
+    }
+    if (tag.name === "mergeCell") fillMerged(table, tag.attributes.ref, cells, book);
     if (tag.name !== "c") return;
 
     const {r: reference, t: type = "n", s: style = "0"} = tag.attributes;
     const row = Number(tag.parent?.attributes.r ?? lastRow + 1);
     column = reference ? columnOf(reference) : column + 1;
 
-    if (isTrue(tag.parent?.attributes.hidden)) {
-      if (cell.value) hidden.add(row);
-    } else if (cell.value) {
-      table.set(row, column, ...formatCell(cell.value, type, book.formats[Number(style)] ?? "General", book));
-    } else if (cell.formula && type === "n") {
-      throw new Rejection("formula", {sheet: name, row});
-    }
+    const complete = {...cell, type, style: Number(style)};
+    if (cell.value) cells.set(`${row},${column}`, complete);
+    if (!isTrue(tag.parent?.attributes.hidden)) store(table, row, column, complete, book);
+    else if (cell.value) hidden.add(row);
     cell = {value: "", formula: false};
   });
-  return {...table.toSheet(), hiddenRows: hidden.size};
+
+  const sheet = table.toSheet();
+  const uncalculated = sheet.details?.findIndex(row => row?.some(details => details?.uncalculated)) ?? -1;
+  if (!sheet.rows.length && uncalculated >= 0) throw new Rejection("formula", {sheet: name, row: uncalculated + 1});
+  return {...sheet, hiddenRows: hidden.size, hiddenColumns: [...hiddenColumns]};
+}
+
+/**
+ * fillMerged repeats a merged cell in each of its rows that has other cells. It fills only one column, or a title would look like a header.
+ * @param {Table} table @param {string} range @param {Map<string, Cell>} cells @param {Workbook} book
+ */
+function fillMerged(table, range, cells, book) {
+  const [first, last = first] = range.split(":");
+  const cell = cells.get(`${rowOf(first)},${columnOf(first)}`);
+  if (!cell) return;
+
+  const end = Math.min(rowOf(last), limits.rows);
+  for (let row = rowOf(first) + 1; row <= end; row++) {
+    if (table.hasRow(row)) store(table, row, columnOf(first), cell, book);
+  }
+}
+
+/** @param {Table} table @param {number} row @param {number} column @param {Cell} cell @param {Workbook} book */
+function store(table, row, column, {value, type, style, formula}, book) {
+  if (!value) {
+    table.describe(row, column, {uncalculated: formula && type === "n"});
+    return;
+  }
+
+  const {pattern, struck} = book.styles[style] ?? {pattern: "General"};
+  table.set(row, column, ...formatCell(value, type, pattern, book));
+  table.describe(row, column, {struck, day: dayOf(value, type, pattern, book)});
+}
+
+/**
+ * dayOf returns the day of a date. Times of day and durations have none.
+ * @param {string} value @param {string} type @param {string} pattern @param {Workbook} book
+ */
+function dayOf(value, type, pattern, {date1904}) {
+  if (type !== "d" && !(type === "n" && isDateFormat(pattern))) return undefined;
+
+  const days = type === "d" ? daysOf(value) : Number(value);
+  if (days < 366 && !/[dy]/i.test(pattern.replace(/"[^"]*"|\[[^\]]*]|\\./g, ""))) return undefined;
+  return format("yyyy-mm-dd", date1904 && type === "n" ? days + daysTo1904 : days, {locale: "en"});
 }
 
 /**

@@ -5,6 +5,7 @@ import {language, t} from "../lib/i18n.js";
 import {html, render, useState} from "../lib/preact.js";
 import {Toasts} from "../lib/toast.js";
 import {ErrorState} from "../lib/ui.js";
+import {forgetChoices} from "../newbatch/remembered.js";
 import {forgetAllBatches} from "../newbatch/unfinished.js";
 import {Shell} from "./shell.js";
 import {SignIn} from "./signin.js";
@@ -32,13 +33,14 @@ function App() {
   const expired = t("Your API key is no longer valid. Sign in with another key.");
   const start = useLoad(async () => {
     const hadKey = hasKey(), found = await identify();
-    if (hadKey && !found) setReason(expired);
+    if (hadKey && !found) signOut(expired);
     setMe(found);
   }, [], {every: me === undefined ? 2000 : 0});
 
   /** @param {string} why */
   function signOut(why) {
     setKey("");
+    forgetChoices();
     setReason(why);
     setMe(null);
   }
