@@ -217,14 +217,19 @@ func TestCellsHaveTheCountrysDateOrder(t *testing.T) {
 
 func TestCellsHaveTheCountrysEncoding(t *testing.T) {
 	b := openCells(t)
+	waitExample := func(text string) {
+		t.Helper()
+		b.waitScript(fmt.Sprintf(`document.querySelector(".newbatch-text")?.textContent.includes(%q)`, text))
+	}
+
 	for _, c := range [][3]string{{"TR", "Ay\xfee Y\xfdlmaz", "Ayşe Yılmaz"}, {"PL", "\xa3ukasz W\xb9s", "Łukasz Wąs"}} {
 		b.composeFromFile(patientsWith("Note", c[1]), "{Note}")
 		b.setBatchField("country", c[0])
-		b.waitText("batch-form", c[2])
+		waitExample(c[2])
 	}
 
 	b.setBatchField("encoding", "windows-1252")
-	b.waitText("batch-form", "£ukasz")
+	waitExample("£ukasz")
 
 	// A file that the country's encoding can't read offers the choice too.
 	b.setBatchField("country", "AR")
@@ -233,17 +238,19 @@ func TestCellsHaveTheCountrysEncoding(t *testing.T) {
 	b.waitText("newbatch", "known encoding")
 	b.waitScript(`(field => [field.value = "windows-1251", field.dispatchEvent(new Event("change"))])(
 		document.querySelector("[name=encoding]"))`)
-	b.waitText("batch-form", "Иван")
+	waitExample("Иван")
 }
 
-func TestCellsThatAreStruckMarkTheirRowIfTheyAreUsed(t *testing.T) {
-	r := openSheetReader(t)
+func TestCellsThatAreStruckDeselectTheirRowIfTheyAreUsed(t *testing.T) {
+	b := openCells(t)
 	struck := fmt.Sprintf(`<c s="%d"><v>9</v></c>`, struckStyle)
-	got := r.call(`readFile(file, "en-US").then(async ([sheet]) => {
-		const {markStruck, tableOf} = await import("/console/newbatch/table.js");
-		return [{rows: markStruck(tableOf(sheet, 1), {text: "{Hour}"}).map(row => [String(row.struck)])}];
-	})`, monthlyWorkbook(sheetData(patientsWith("Hour\tNote", struck+"\ta", "10\t"+struck))))
-	r.wantRows("struck", got, [][]string{{"true"}, {"false"}})
+	b.composeFromFile(monthlyWorkbook(sheetData(patientsWith("Hour\tNote", struck+"\ta", "10\t"+struck))), "{Hour}")
+	if rows := b.previewBatch(); !strings.HasSuffix(rows[0], "|9|Struck through") || !strings.HasSuffix(rows[1], "|10|Ready") {
+		t.Errorf("got %q, want only the first row struck", rows)
+	}
+
+	b.run(chromedp.Click(`[data-key="2"] [name=selected]`))
+	b.waitText("batch-queue", "(2)")
 }
 
 func TestChoicesAreRememberedWithoutCellsUntilSigningOut(t *testing.T) {

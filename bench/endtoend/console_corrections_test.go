@@ -201,3 +201,18 @@ func TestPreviewLetsTheUserPickNumbersAndRows(t *testing.T) {
 	b.wantBatchRows(b.previewBatch(),
 		"2|+5551988880104|Ana at 9:00|Unchanged", "3|+5491100000001|Ben at 9:30|Unchanged", "4|+5551988880105|Eva at =1+1|Ready")
 }
+
+func TestCorrectionFromTheMenuKeepsTheNameAndTimes(t *testing.T) {
+	_, b := openNewBatch(t)
+	b.fillBatch(numberedSheet(1))
+	b.setBatchField("tag", "Dr. Ruiz")
+	b.setBatchField("expiresAt", morningIn(5))
+	b.previewBatch()
+	b.queueBatch(1)
+
+	b.run(chromedp.Click(`//a[.="Follow the batch"]`))
+	b.chooseFromMenu(`*[@id="batches"]`, "Correct it from a sheet")
+	b.pasteCells(numberedSheet(2))
+	b.previewBatch()
+	b.waitText("batch-summary", "To add: 1. To replace: 0.")
+}

@@ -186,7 +186,7 @@ func TestNewBatchLeavesOutFlawedRowsAndKeepsCellsAsText(t *testing.T) {
 
 	b.queueBatch(2)
 	b.wantBatchRows(f.reportedRows("callback_data", "phone", "text"),
-		"Row 4|'5551988880103|<b>Ana</b> at =1+1", "Row 5|'5511988880109|{Time} at {Name}")
+		"Row 4: <b>Ana</b>|'5551988880103|<b>Ana</b> at =1+1", "Row 5: {Time}|'5511988880109|{Time} at {Name}")
 	b.run(chromedp.Click("#tab-outbox"))
 	b.waitText("outbox", "Row 5")
 }
@@ -254,7 +254,7 @@ func TestNewBatchIsCompletedOnceAfterAnInterruption(t *testing.T) {
 	b.pasteCells("Title\n" + sheet + "\nSibling\t51988880000\t10:30")
 	b.previewBatch()
 	b.queueBatch(1)
-	b.wantBatchRows(f.reportedRows("callback_data"), "Row 2", "Row 3", "Row 4", "Row 5", "Row 6", "Row 7", "Row 8", "Row 10")
+	b.wantBatchRows(f.reportedRows("callback_data"), "Row 2", "Row 3", "Row 4", "Row 5", "Row 6", "Row 7", "Row 8", "Row 10: Sibling")
 
 	// The same name and texts go out again a week later.
 	b.run(chromedp.Click("#batch-back"), chromedp.Click("[name=allowSeveral]"))

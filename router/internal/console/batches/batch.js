@@ -4,7 +4,7 @@ import {causeOf, waitOf} from "../lib/causes.js";
 import {formatCount, formatDateTime, formatInput, formatTime} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
-import {href} from "../lib/route.js";
+import {href, navigate} from "../lib/route.js";
 import {Badge, Button, Card, Dialog, Field, Form, Menu, Notice, toast} from "../lib/ui.js";
 import {cancelTag, csvDownloads} from "../outbox/commands.js";
 import {followUps, results, states} from "../outbox/status.js";
@@ -26,6 +26,8 @@ export function Batch({batch, cliente, maySend, reload}) {
   // A replaced item would make its recipient appear twice, and once as canceled.
   const current = /** @type {Record<string, string>} */ (counts.replaced ? {result: "current"} : {});
 
+  const correct = () => navigate(`${href("accounts", cliente, "batches", "new")}?correct=${encodeURIComponent(tag)}`);
+
   /** @param {Record<string, string>} filter */
   const linkTo = filter => `${href("accounts", cliente, "outbox")}?${new URLSearchParams({tag, ...filter})}`;
 
@@ -44,6 +46,7 @@ export function Batch({batch, cliente, maySend, reload}) {
       ${isPaused ? t("Resume|batch") : t("Pause|batch")}
     <//>`}
     <${Menu} small label=${t("Actions for {name}", {name: tag})} items=${[
+      maySend && {label: t("Correct it from a sheet"), icon: "edit", onSelect: correct},
       ...csvDownloads(cliente, {tag, ...current}),
       isOpen && {label: t("Change expiry"), icon: "clock", onSelect: () => setExtending(true)},
       isOpen && {label: t("Cancel queued messages"), icon: "ban", danger: true, onSelect: () => cancelTag(cliente, tag, reload)},

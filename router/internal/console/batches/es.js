@@ -32,4 +32,5 @@ export default {
   "Waiting|batch": "En espera",
   "{done} of {total} finished": "{done} de {total} terminados",
   "Failed or expired": "Fallidos o vencidos",
+  "Correct it from a sheet": "Corregirlo con una hoja",
 };

@@ -145,8 +145,6 @@ export default {
     "Mensajes que salieron antes de poder cambiarlos: {count}. Revísalos de nuevo para corregirlos.",
   "New|rows": "Nuevas",
   "Not selected": "Sin marcar",
-  "People who also have a message queued outside this batch: {count}. To correct a batch, use its name and day.":
-    "Personas que también tienen un mensaje en cola fuera de este lote: {count}. Para corregir un lote, usa su nombre y su día.",
   "Preview the sheet again to see what is queued.": "Revisa la hoja de nuevo para ver qué hay en cola.",
   "Queued messages that match no row, and will still be sent: {count}.":
     "Mensajes en cola que no corresponden a ninguna fila y que igual se enviarán: {count}.",
@@ -177,4 +175,7 @@ export default {
   "Use {number}": "Usar {number}",
   "With the account's sending hours and its queue, the first could leave at {time}. Change the batch's times or those hours.":
     "Con el horario de envío de la cuenta y su cola, el primero podría salir el {time}. Cambia las horas del lote o ese horario.",
+  "Correct the batch {name}": "Corregir el lote {name}",
+  "People who also have a message queued outside this batch: {count}. To correct a batch, start from its menu.":
+    "Personas que también tienen un mensaje en cola fuera de este lote: {count}. Para corregir un lote, empieza desde su menú.",
 };

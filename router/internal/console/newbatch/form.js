@@ -28,9 +28,9 @@ const newDraft = () => ({
   text: "", sendAt: "", expiresAt: "", tag: "",
 });
 
-/** @param {string} cliente @param {Draft} [resumed] @returns {Draft} */
-function firstDraft(cliente, resumed) {
-  if (!resumed) return {...newDraft(), ...rememberedDraft(cliente)};
+/** @param {string} cliente @param {Draft} [resumed] @param {Partial<Draft>} [corrected] @returns {Draft} */
+function firstDraft(cliente, resumed, corrected) {
+  if (!resumed) return {...newDraft(), ...rememberedDraft(cliente), ...corrected};
   return {...newDraft(), ...resumed, name: resumed.name || none, filterColumn: resumed.filterColumn || none};
 }
 
@@ -65,23 +65,23 @@ function withDefaults(draft) {
   return {...draft, sendAt, expiresAt: draft.expiresAt || `${day}T23:59`, tag: draft.tag.trim() || day};
 }
 
-/** validate throws if the form can't be sent. @param {Draft} draft @param {string[]} columns @param {Draft} [resumed] */
-function validate({text, sendAt, expiresAt}, columns, resumed) {
+/** validate throws if the form can't be sent. @param {Draft} draft @param {string[]} columns @param {Partial<Draft>} [existing] */
+function validate({text, sendAt, expiresAt}, columns, existing) {
   const field = badField(text, columns);
   if (field) throw new Error(t("The text has {field}, which isn't a column. Use the buttons below the text.", {field}));
   if (!text.trim()) throw new Error(t("Write the text."));
 
   const start = new Date(sendAt).getTime();
   const now = Date.now();
-  if (start < now - 120_000 && sendAt !== resumed?.sendAt) throw new Error(t("That time has passed. Clear it to send the text now."));
+  if (start < now - 120_000 && sendAt !== existing?.sendAt) throw new Error(t("That time has passed. Clear it to send the text now."));
   if (start > now + 90 * 86_400_000) throw new Error(t("A batch can start at most 90 days from now."));
   if (new Date(expiresAt).getTime() <= Math.max(start, now)) throw new Error(t("The expiry must be in the future, and after the start."));
 }
 
-/** @param {{cliente: string, resumed?: Draft, onPlan: (plan: import("./plan.js").Plan) => void}} props */
-export function BatchForm({cliente, resumed, onPlan}) {
+/** @param {{cliente: string, resumed?: Draft, corrected?: Partial<Draft>, onPlan: (plan: import("./plan.js").Plan) => void}} props */
+export function BatchForm({cliente, resumed, corrected, onPlan}) {
   const [source, setSource] = useState(/** @type {File | string} */ (""));
-  const [draft, setDraft] = useState(() => firstDraft(cliente, resumed));
+  const [draft, setDraft] = useState(() => firstDraft(cliente, resumed, corrected));
   const change = (/** @type {Partial<Draft>} */ changes) => setDraft(old => ({...old, ...changes}));
 
   const usualCountry = useLoad(() => guessCountry(cliente), [cliente]);
@@ -108,8 +108,11 @@ export function BatchForm({cliente, resumed, onPlan}) {
 
   async function submit() {
     const complete = withDefaults({...draft, ...roles, country, locale});
-    validate(complete, columns, resumed);
-    if (!columns.some(isPhone)) rememberChoices(cliente, draft, roles, columns); // or the text's fields are a person's cells
+    validate(complete, columns, resumed ?? corrected);
+
+    // With a number among the column names, the text's fields are a person's cells. A correction doesn't change the usual hour.
+    const sendAt = resumed || corrected ? rememberedDraft(cliente).sendAt : draft.sendAt;
+    if (!columns.some(isPhone)) rememberChoices(cliente, {...draft, sendAt}, roles, columns);
 
     const warnings = warningsOf(table, selected, dates, complete);
     const plan = await makePlan(cliente, {columns, rows: markStruck({columns, rows: selected}, complete)}, complete);

@@ -34,7 +34,7 @@ export function Outlook({cliente, plan, lines, ownNumber}) {
   const warnings = [
     !allExpire && isLate(endsAt) && t("The account's limits will probably let some of these messages expire."),
     ...plan.warnings,
-    elsewhere && t("People who also have a message queued outside this batch: {count}. To correct a batch, use its name and day.",
+    elsewhere && t("People who also have a message queued outside this batch: {count}. To correct a batch, start from its menu.",
       {count: formatCount(elsewhere)}),
     foreign && t("Numbers outside this account's country: {count}. Check that you chose the right country.", {count: formatCount(foreign)}),
   ];

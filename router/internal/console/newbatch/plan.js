@@ -1,6 +1,6 @@
 // Gathers what the preview needs, without changing anything: each row's text and number, and what the outbox has for these people.
 import {nullOn, request} from "../lib/api.js";
-import {isSameDay} from "../lib/format.js";
+import {formatInput, isSameDay} from "../lib/format.js";
 import {hasLeft} from "./compare.js";
 import {patiently} from "./queue.js";
 import {cellOf, fill} from "./table.js";
@@ -61,6 +61,12 @@ export async function makePlan(cliente, {columns, rows}, draft) {
 /** @param {string} cliente @param {Draft} draft @param {number} items @param {number} newChats */
 export function forecast(cliente, {sendAt}, items, newChats) {
   return checkRecipients(cliente, {to: [], forecast: {items, new_chats: newChats, send_at: new Date(sendAt).toISOString()}});
+}
+
+/** scheduleOf returns the form's fields that address an existing batch. @param {string} cliente @param {string} tag */
+export async function scheduleOf(cliente, tag) {
+  const item = (await listItems(cliente, {tag})).at(-1);
+  return item ? {tag, sendAt: formatInput(Date.parse(item.send_at)), expiresAt: formatInput(Date.parse(item.expires_at))} : {tag};
 }
 
 /** @param {Check} check */

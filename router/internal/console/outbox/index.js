@@ -110,7 +110,7 @@ function Items({me, cliente, query, version, schedule}) {
 
 /** Names prefers the name in a sheet's row, as in "Row 12: Ana Ruiz", because the phone may be a relative's. @param {{item: Item}} props */
 function Names({item}) {
-  const [, row, inSheet] = /^((?:Row|Fila) [\d.,]+): (.+)$/s.exec(item.callback_data ?? "") ?? [];
+  const [, row, inSheet] = /^((?:Row|Fila|Linha) [\d.,]+): (.+)$/s.exec(item.callback_data ?? "") ?? [];
   const name = inSheet ?? item.name;
   const note = [row ?? item.callback_data, item.name && item.name !== name && `WhatsApp: ${item.name}`].filter(Boolean).join(" · ");
   return html`
