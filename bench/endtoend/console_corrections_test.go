@@ -76,7 +76,9 @@ func (r *reception) toggle(line int, name string) {
 // wantPhones waits until the outbox is empty, and checks that the phones have exactly these texts.
 func (r *reception) wantPhones(texts map[string][]string) {
 	r.t.Helper()
-	testwait.Eventually(r.t, "an empty outbox", func() bool { return len(r.outbox.csv("state=queued,sending")) == 0 })
+	testwait.Eventually(r.t, "an empty outbox", func() bool {
+		return len(r.outbox.csv("state=queued"))+len(r.outbox.csv("state=sending")) == 0
+	})
 	for name, number := range r.numbers {
 		r.outbox.wantChat(number, texts[name]...)
 	}

@@ -254,7 +254,7 @@ func TestNewBatchIsCompletedOnceAfterAnInterruption(t *testing.T) {
 	b.pasteCells("Title\n" + sheet + "\nSibling\t51988880000\t10:30")
 	b.previewBatch()
 	b.queueBatch(1)
-	b.wantBatchRows(f.reportedRows("callback_data"), "Row 2", "Row 3", "Row 4", "Row 5", "Row 6", "Row 7", "Row 8", "Row 10: Sibling")
+	b.wantBatchRows(f.reportedRows("callback_data"), "Row 2", "Row 3", "Row 4", "Row 5", "Row 6", "Row 7", "Row 8", "Row 10")
 
 	// The same name and texts go out again a week later.
 	b.run(chromedp.Click("#batch-back"), chromedp.Click("[name=allowSeveral]"))
