@@ -139,6 +139,12 @@ func TestOAuthOnASingleNode(t *testing.T) {
 		t.Errorf("got the challenge %s, want %s", got, want)
 	}
 
+	request.Header.Set("Authorization", "Bearer expired")
+	response, _ = f.roundTrip(request)
+	if got := response.Header.Get("WWW-Authenticate"); got != want+`, error="invalid_token"` {
+		t.Errorf("got the challenge %s for a bad token, want invalid_token", got)
+	}
+
 	t.Log("Tokens survive a restart.")
 	secret := stringField(t, f.asOperator("POST", "/keys", object{"name": "assistant", "clientes": []int{51}, "scopes": "read"}), "key")
 	f.key = secret

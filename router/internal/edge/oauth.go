@@ -25,8 +25,10 @@ func (s *Server) callerKey(ctx *fasthttp.RequestCtx, h *headers) (key []byte, wi
 }
 
 // challenge returns the WWW-Authenticate header of a 401.
-func (s *Server) challenge(ctx *fasthttp.RequestCtx, req *call.Request) string {
+func (s *Server) challenge(ctx *fasthttp.RequestCtx, req *call.Request, h *headers) string {
 	switch {
+	case s.acceptsTokens(ctx) && len(h.presentedKey()) > 0: // RFC 6750 wants no error for a request without credentials
+		return s.cfg.OAuth.Challenge() + `, error="invalid_token"`
 	case s.acceptsTokens(ctx):
 		return s.cfg.OAuth.Challenge()
 	case isOAuth(req.Action):

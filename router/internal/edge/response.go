@@ -27,7 +27,7 @@ func (s *Server) write(ctx *fasthttp.RequestCtx, req *call.Request, h *headers, 
 	}
 	switch resp.Status {
 	case fasthttp.StatusUnauthorized:
-		to.Set(fasthttp.HeaderWWWAuthenticate, s.challenge(ctx, req))
+		to.Set(fasthttp.HeaderWWWAuthenticate, s.challenge(ctx, req, h))
 	case fasthttp.StatusMethodNotAllowed:
 		to.Set(fasthttp.HeaderAllow, resp.Allow)
 	}
