@@ -7713,7 +7713,7 @@ components:
       properties:
         key_id: {type: [string, "null"], description: The ID of an access key that may write objects., maxLength: 256}
         secret: {type: [string, "null"], description: The key's secret. It is never returned., maxLength: 256}
-        region: {type: [string, "null"], description: "The default is the region in an Amazon URL, or else `us-east-1`.", maxLength: 64}
+        region: {type: [string, "null"], description: "By default, the one that the URL or the bucket names, or `us-east-1`.", maxLength: 64}
     ChatwootEvent: {type: object, description: An event in Chatwoot's format.}
     ChatwootReceipt:
       type: object

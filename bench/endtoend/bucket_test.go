@@ -76,7 +76,7 @@ func (b *fakeBucket) wantCount(want int) {
 	b.t.Helper()
 	var names []any
 	for name := range b.objects.Range {
-		if name != "_test.txt" {
+		if !strings.HasPrefix(name.(string), "_test") {
 			names = append(names, name)
 		}
 	}

@@ -148,6 +148,7 @@ func (d *Dispatcher) send(ctx context.Context, h *hook, request *http.Request) r
 		defer time.AfterFunc(errorTextTimeout, cancel).Stop()
 		body, _ := io.ReadAll(io.LimitReader(response.Body, maxErrorText)) // a part of it is useful too
 		res.response = conn.errorResponse(body)
+		res.header = response.Header
 	}
 	return res
 }

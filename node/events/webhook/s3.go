@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/md5"
+	"crypto/rand"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
@@ -57,7 +58,13 @@ func (s3Target) keepsOrder() bool { return true }
 func (s3Target) test(ctx context.Context, d *Dispatcher, r request, _ string) result {
 	text := strings.NewReader("session-manager: webhook.test\n")
 	file := &account.ReceivedFile{ReaderAt: text, Size: text.Size(), Mimetype: "text/plain", Filename: testObject}
-	return d.putObject(ctx, r, testObject, file)
+	res := d.putObject(ctx, r, testObject, file)
+
+	// Some write-once buckets refuse an overwrite as they refuse a wrong key. Only a new name tells the two apart.
+	if res.status == http.StatusForbidden || res.status == http.StatusConflict {
+		return d.putObject(ctx, r, "_test-"+rand.Text()+".txt", file)
+	}
+	return res
 }
 
 func (s3Target) deliver(ctx context.Context, d *Dispatcher, r request) result {
@@ -114,6 +121,9 @@ func (d *Dispatcher) putObject(ctx context.Context, r request, name string, file
 	extended := *r.hook
 	extended.Timeout = int(r.hook.timeout(d.timing).Seconds()) + int(file.Size/minUploadRate)
 	res := d.send(ctx, &extended, upload)
+	if objectExists(upload, res) { // an earlier attempt has stored it
+		return result{outcome: done, status: http.StatusNoContent}
+	}
 
 	blamesFile := res.status == http.StatusBadRequest || res.status == http.StatusRequestEntityTooLarge || r.tries >= serverErrorTries
 	if res.outcome == rejected && !blamesFile {
@@ -150,6 +160,6 @@ func (h *hook) newUpload(ctx context.Context, name string, file *account.Receive
 	upload.Header.Set("Content-Md5", base64.StdEncoding.EncodeToString(md5Sum.Sum(nil)))
 	upload.Header.Set("X-Amz-Content-Sha256", hex.EncodeToString(shaSum.Sum(nil)))
 
-	region := cmp.Or(h.S3.Region, s3utils.GetRegionFromURL(*upload.URL), "us-east-1")
+	region := cmp.Or(h.S3.Region, amazonRegion(h.URL), "us-east-1")
 	return signer.SignV4(*upload, h.S3.KeyID, h.S3.Secret, "", region), nil
 }

@@ -13,8 +13,6 @@ import (
 var (
 	credentialPattern = regexp.MustCompile(`^[ -~]{1,256}$`)
 	regionPattern     = regexp.MustCompile(`^[\w.-]{0,64}$`)
-	// errorCodePattern finds the code in an error of S3, such as NoSuchBucket. The rest of a private server's response isn't for tenants.
-	errorCodePattern = regexp.MustCompile(`<Error> ?<Code>([A-Za-z]+)</Code>`)
 )
 
 // validateS3 checks the settings that are specific to the format s3.
@@ -42,9 +40,14 @@ func validateS3(w, old *account.Webhook) error {
 }
 
 // verifyBucket writes the test object if the settings for uploads are new. A failure wraps account.ErrUnverified.
+// It sets the region that it finds, so that no upload has to look for it, and nodes of release 1.1 use it too.
 func (s *Service) verifyBucket(ctx context.Context, w, old *account.Webhook) error {
 	if w.URL == old.URL && w.S3 == old.S3 && maps.Equal(w.Headers, old.Headers) {
 		return nil
+	}
+
+	if w.S3.Region == "" || w.S3.Region == amazonRegion(old.URL) && w.S3.Region == old.S3.Region {
+		w.S3.Region = amazonRegion(w.URL)
 	}
 
 	h := &hook{Webhook: *w}
@@ -57,13 +60,17 @@ func (s *Service) verifyBucket(ctx context.Context, w, old *account.Webhook) err
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
 	res := s3Target{}.test(ctx, s.Dispatcher, request{hook: h}, "")
+	if region := expectedRegion(res); region != "" && region != w.S3.Region {
+		w.S3.Region = region
+		res = s3Target{}.test(ctx, s.Dispatcher, request{hook: &hook{Webhook: *w}}, "")
+	}
 	if res.outcome == done {
 		return nil
 	}
 
 	reason := res.reason()
-	if code := errorCodePattern.FindStringSubmatch(res.response.Text); code != nil {
-		reason += " (" + code[1] + ")"
+	if code := submatch(errorCodePattern, res.response.Text); code != "" {
+		reason += " (" + code + ")"
 	}
 	return s.Dispatcher.unverified("writing " + testObject + " to the bucket failed: " + reason)
 }

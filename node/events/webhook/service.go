@@ -102,15 +102,18 @@ func (s *Service) Change(
 	if err := s.connect(ctx, &w, &old); err != nil {
 		return w, err
 	}
-	connected := w.Chatwoot
+	verified := w
 	changed, err := s.Registry.Change(ctx, id, func(w *account.Webhook) error {
 		if err := checkOwner(c, w); err != nil {
 			return err
 		}
 		previous := *w
 		change(w)
-		if connected.Setup != nil {
-			w.Chatwoot = connected
+		if verified.Chatwoot.Setup != nil {
+			w.Chatwoot = verified.Chatwoot
+		}
+		if w.URL == verified.URL {
+			w.S3.Region = verified.S3.Region
 		}
 		if w.Secret != previous.Secret {
 			retireSecret(w, previous.Secret)

@@ -66,6 +66,7 @@ type result struct {
 	status   int // 0: no response
 	err      error
 	response account.ErrorResponse
+	header   http.Header // that of an error response
 
 	retryAfter    time.Duration // the pause that the endpoint asks for; 0: none
 	pausesAccount bool          // that pause applies to all of the account's events, although the call was rejected
