@@ -250,7 +250,11 @@ func TestCellsThatAreStruckDeselectTheirRowIfTheyAreUsed(t *testing.T) {
 	}
 
 	b.run(chromedp.Click(`[data-key="2"] [name=selected]`))
-	b.waitText("batch-queue", "(2)")
+	b.queueBatch(2)
+
+	b.run(chromedp.Click("#batch-back"))
+	b.previewBatch()
+	b.waitText("batch-summary", "To cancel: 1.")
 }
 
 func TestChoicesAreRememberedWithoutCellsUntilSigningOut(t *testing.T) {

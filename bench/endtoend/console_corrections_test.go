@@ -218,3 +218,17 @@ func TestCorrectionFromTheMenuKeepsTheNameAndTimes(t *testing.T) {
 	b.previewBatch()
 	b.waitText("batch-summary", "To add: 1. To replace: 0.")
 }
+
+func TestCorrectionReplacesTheRightOneOfTwoAppointments(t *testing.T) {
+	r := openReception(t)
+	r.load("18:00", "Ana 8:00 with Paz", "Ready")
+	r.queueBatch(1)
+	r.load("18:00", "Ana 17:00 with Gil", "Changed")
+	r.toggle(1, "keepsOld")
+	r.queueBatch(1)
+
+	r.load("18:00", "Ana 16:00 with Gil, Ana 7:00 with Paz", "Changed, Changed")
+	r.toggle(2, "selected")
+	r.queueBatch(1)
+	r.wantBatchRows(r.outbox.reportedRows("text"), "Ana at 8:00 with Paz", "", "Ana at 16:00 with Gil")
+}

@@ -7,7 +7,7 @@
 //   Eva at 10:00                          removed    the item is canceled
 //   Ian at 12:00, sent    Ian at 12:30    outdated   is queued as well
 //
-// Only the first and the third kind start as selected.
+// Only the first and the third kind start as selected, and so does the item of a row that has been struck through ("withdrawn").
 
 /** @import {Item, Message, Plan} from "./plan.js" */
 
@@ -28,7 +28,9 @@
  */
 
 /** @type {Record<string, boolean | undefined>} */
-const selectedAtFirst = {ok: true, changed: true, removed: false, sent: false, outdated: false, dropped: false, struck: false};
+const selectedAtFirst = {
+  ok: true, changed: true, withdrawn: true, removed: false, sent: false, outdated: false, dropped: false, struck: false,
+};
 
 /** @param {Item} item */
 export const hasLeft = item => item.state === "sent" || item.state === "sending";
@@ -61,9 +63,11 @@ export function compare(plan, choices) {
     }
   }
 
+  const struck = byPerson(lines.filter(line => line.status === "struck"), line => line.check?.person);
   const matched = new Set(lines.map(line => line.old));
   for (const old of plan.items) {
-    if (isQueued(old) && !matched.has(old)) lines.push({key: old.id, status: "removed", old});
+    const isStruck = struck.get(old.person)?.some(line => line.message?.text === old.text);
+    if (isQueued(old) && !matched.has(old)) lines.push({key: old.id, status: isStruck ? "withdrawn" : "removed", old});
   }
 
   for (const line of lines) {
@@ -89,7 +93,8 @@ function readRows({messages, draft}, choices, items) {
     if (missing.length > 0) return "missing";
     if (struck && !choices[row]?.selected) return "struck";
 
-    const identity = draft.allowSeveral ? `${check.person} ${text}` : check.person;
+    const hasSeveral = (items.get(check.person) ?? []).filter(item => isQueued(item) || hasLeft(item)).length > 1;
+    const identity = draft.allowSeveral || hasSeveral ? `${check.person} ${text}` : check.person;
     if (seen.has(identity)) return "repeated";
     if (choices[row]?.selected !== false) seen.add(identity);
     return "ok";
@@ -108,18 +113,15 @@ function readRows({messages, draft}, choices, items) {
 /** match pairs one person's lines with their items. @param {Line[]} lines @param {Item[]} items @param {Plan} plan */
 function match(lines, items, plan) {
   const halfReplaced = items.filter(item => item.state === "canceled" && plan.halfReplaced.includes(item.id));
-  const free = [...items.filter(hasLeft), ...halfReplaced, ...items.filter(isQueued)];
-  const hasDropped = free.length < items.length;
+  const candidates = [...halfReplaced, ...items.filter(isQueued), ...items.filter(hasLeft)];
+  const hasDropped = candidates.length < items.length;
 
-  for (const line of lines) {
-    const index = free.map(item => item.text).lastIndexOf(line.message?.text);
-    if (index >= 0) [line.old] = free.splice(index, 1);
+  // The most similar texts are paired first, so that a change to one of two appointments leaves the other alone.
+  const pairs = lines.flatMap(line => candidates.map(item => ({line, item, score: similarity(line.message?.text ?? "", item)})));
+  const free = new Set(candidates);
+  for (const {line, item} of pairs.sort((a, b) => b.score - a.score)) {
+    if (!line.old && free.delete(item)) line.old = item;
   }
-
-  // The others are paired in order. If there are more items than lines, the queued ones matter most.
-  const others = lines.filter(line => !line.old);
-  const candidates = free.slice(-others.length);
-  for (const line of others) line.old = candidates.shift();
 
   for (const line of lines) {
     const {old, message} = line;
@@ -127,6 +129,16 @@ function match(lines, items, plan) {
     else if (hasLeft(old)) line.status = old.text && old.text !== message?.text ? "outdated" : "sent";
     else if (isQueued(old)) line.status = old.text === message?.text && hasSameTimes(old, plan) ? "present" : "changed";
   }
+}
+
+/** similarity is 3 for the same text, and otherwise the share of common words. @param {string} text @param {Item} item */
+function similarity(text, item) {
+  if (text === item.text) return 3;
+  if (item.state === "canceled") return 2; // its text is gone, and its replacement was interrupted
+
+  const words = new Set(text.split(/\s+/));
+  const others = (item.text ?? "").split(/\s+/);
+  return others.filter(word => words.has(word)).length / others.length;
 }
 
 /** hasSameTimes treats all starts that have passed as equal. @param {Item} item @param {Plan} plan */

@@ -136,8 +136,6 @@ export default {
   "Earlier text: {text}": "Texto anterior: {text}",
   "Earlier times: {start} until {end}": "Horario anterior: de {start} a {end}",
   "It will be sent unless you cancel it.": "Se enviará si no lo cancelas.",
-  "Its length is right, but its first digits are unknown in that country.":
-    "Su longitud es correcta, pero sus primeros dígitos no se conocen en ese país.",
   "Keep all earlier messages too": "Conservar también todos los anteriores",
   "Keep the earlier message too": "Conservar también el anterior",
   "Messages canceled: {count}.": "Mensajes cancelados: {count}.",
@@ -178,4 +176,8 @@ export default {
   "Correct the batch {name}": "Corregir el lote {name}",
   "People who also have a message queued outside this batch: {count}. To correct a batch, start from its menu.":
     "Personas que también tienen un mensaje en cola fuera de este lote: {count}. Para corregir un lote, empieza desde su menú.",
+  "If this sheet is another list, go back and give it its own batch name.":
+    "Si esta hoja es otra lista, vuelve y ponle su propio nombre de lote.",
+  "Its first digits are unknown in that country. Check that it has its area code.":
+    "Sus primeros dígitos no se conocen en ese país. Comprueba que tiene el código de área.",
 };

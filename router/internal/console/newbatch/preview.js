@@ -93,7 +93,8 @@ function Changes({selected}) {
 
   return html`<${Notice} title=${t("This batch exists. To add: {added}. To replace: {replaced}. To cancel: {canceled}.",
     {added: formatCount(added), replaced: formatCount(replaced), canceled: formatCount(canceled)})}>
-    ${replaced > 0 && t("Check the earlier texts below. If one is about another appointment, keep it too.")}
+    ${t("If this sheet is another list, go back and give it its own batch name.")}
+    ${replaced > 0 && ` ${t("Check the earlier texts below. If one is about another appointment, keep it too.")}`}
   <//>`;
 }
 
