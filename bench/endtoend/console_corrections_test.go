@@ -36,7 +36,7 @@ func openReception(t *testing.T) *reception {
 }
 
 func (r *reception) useNewTab(beside browser) {
-	r.browser = beside.newTab(r.outbox.node.URL() + "/#/accounts/" + r.outbox.c.String() + "/batches/new")
+	r.browser = beside.newTab(r.outbox.node.URL() + "/#/accounts/" + r.outbox.c.String() + "/batches")
 	r.run(chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
 		zone := emulation.SetTimezoneOverrideParams{TimezoneID: r.zone}
 		_, err := cdp.Call(ctx, t, emulation.SetTimezoneOverride, zone)
@@ -56,7 +56,8 @@ func (r *reception) load(hour, appointments, statuses string) {
 		hour = r.today + "T" + hour
 	}
 
-	r.run(chromedp.Reload())
+	r.open("#/accounts/" + r.outbox.c.String() + "/batches")
+	r.run(chromedp.Click("#new-batch"))
 	r.pasteCells(sheet)
 	r.setBatchField("batch-text", "{Name} at {Time}")
 	r.setBatchField("sendAt", hour)
@@ -231,4 +232,10 @@ func TestCorrectionReplacesTheRightOneOfTwoAppointments(t *testing.T) {
 	r.toggle(2, "selected")
 	r.queueBatch(1)
 	r.wantBatchRows(r.outbox.reportedRows("text"), "Ana at 8:00 with Paz", "", "Ana at 16:00 with Gil")
+
+	r.load("18:00", "Ana 15:00", "Changed, Removed")
+	r.waitText("batch-summary", "keep their earlier message: 1.")
+	r.clickButton("table", "Replace that one instead")
+	r.queueBatch(1)
+	r.wantBatchRows(r.outbox.reportedRows("text"), "Ana at 8:00 with Paz", "", "", "Ana at 15:00")
 }

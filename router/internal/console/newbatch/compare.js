@@ -11,7 +11,7 @@
 
 /** @import {Item, Message, Plan} from "./plan.js" */
 
-/** @typedef {{selected?: boolean, keepsOld?: boolean, number?: string}} Choice What the user has chosen for a line. */
+/** @typedef {{selected?: boolean, keepsOld?: boolean, number?: string, oldID?: string}} Choice What the user has chosen for a line. */
 
 /**
  * @typedef {object} Line A row of the sheet, or a queued item that no row matches.
@@ -20,6 +20,7 @@
  * @property {Message} [message]
  * @property {import("#api").RecipientCheck} [check] The row's number, or the one that the user picked.
  * @property {Item} [old] The item that corresponds to the row.
+ * @property {Item[]} [rivals] Other queued items that a changed row may be about. The row then waits for the user's choice.
  * @property {string} [latestID] The person's latest item in the batch.
  * @property {Item[]} [elsewhere] The person's queued items outside the batch.
  * @property {boolean} [selected] It is undefined if nothing can be done with the line.
@@ -56,7 +57,7 @@ export function compare(plan, choices) {
   const lines = readRows(plan, choices, items);
 
   for (const [person, theirLines] of byPerson(lines.filter(line => line.status === "ok"), line => line.check?.person)) {
-    match(theirLines, items.get(person) ?? [], plan);
+    match(theirLines, items.get(person) ?? [], plan, choices);
     for (const line of theirLines) {
       line.latestID = items.get(person)?.at(-1)?.id;
       line.elsewhere = otherItems.get(person);
@@ -71,7 +72,8 @@ export function compare(plan, choices) {
   }
 
   for (const line of lines) {
-    if (line.status in selectedAtFirst) line.selected = choices[line.key]?.selected ?? selectedAtFirst[line.status];
+    const atFirst = selectedAtFirst[line.status];
+    if (atFirst !== undefined) line.selected = choices[line.key]?.selected ?? (atFirst && !line.rivals?.length);
     line.replaces = line.old && !hasLeft(line.old) && !choices[line.key]?.keepsOld;
   }
   return lines;
@@ -110,14 +112,19 @@ function readRows({messages, draft}, choices, items) {
   });
 }
 
-/** match pairs one person's lines with their items. @param {Line[]} lines @param {Item[]} items @param {Plan} plan */
-function match(lines, items, plan) {
+/**
+ * match pairs one person's lines with their items, and sets the statuses.
+ * @param {Line[]} lines @param {Item[]} items @param {Plan} plan @param {Record<string, Choice | undefined>} choices
+ */
+function match(lines, items, plan, choices) {
   const halfReplaced = items.filter(item => item.state === "canceled" && plan.halfReplaced.includes(item.id));
   const candidates = [...halfReplaced, ...items.filter(isQueued), ...items.filter(hasLeft)];
   const hasDropped = candidates.length < items.length;
 
   // The most similar texts are paired first, so that a change to one of two appointments leaves the other alone.
-  const pairs = lines.flatMap(line => candidates.map(item => ({line, item, score: similarity(line.message?.text ?? "", item)})));
+  const pairs = lines.flatMap(line => candidates.map(item => ({
+    line, item, score: choices[line.key]?.oldID === item.id ? 4 : similarity(line.message?.text ?? "", item),
+  })));
   const free = new Set(candidates);
   for (const {line, item} of pairs.sort((a, b) => b.score - a.score)) {
     if (!line.old && free.delete(item)) line.old = item;
@@ -128,6 +135,8 @@ function match(lines, items, plan) {
     if (!old) line.status = hasDropped ? "dropped" : "ok";
     else if (hasLeft(old)) line.status = old.text && old.text !== message?.text ? "outdated" : "sent";
     else if (isQueued(old)) line.status = old.text === message?.text && hasSameTimes(old, plan) ? "present" : "changed";
+
+    if (line.status === "changed" && old?.text !== message?.text) line.rivals = [...free].filter(isQueued);
   }
 }
 

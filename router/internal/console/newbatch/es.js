@@ -180,4 +180,9 @@ export default {
     "Si esta hoja es otra lista, vuelve y ponle su propio nombre de lote.",
   "Its first digits are unknown in that country. Check that it has its area code.":
     "Sus primeros dígitos no se conocen en ese país. Comprueba que tiene el código de área.",
+  "Also in this batch: {text}": "También en este lote: {text}",
+  "Changed rows that aren't selected, and keep their earlier message: {count}.":
+    "Filas cambiadas sin marcar, que conservan su mensaje anterior: {count}.",
+  "Replace that one instead": "Reemplazar ese otro",
+  "Select the row to replace the earlier message.": "Marca la fila para reemplazar el mensaje anterior.",
 };

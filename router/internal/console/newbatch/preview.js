@@ -114,6 +114,7 @@ function Exceptions({plan, lines}) {
         action=${html`<${Button} small icon="download" onClick=${() => downloadRows(plan, leftOut)}>${t("Download these rows")}<//>`}>
         ${t("The list below says why.")}
       <//>`}
+    ${warn("changed", count => t("Changed rows that aren't selected, and keep their earlier message: {count}.", {count}))}
     ${warn("removed", count => t("Queued messages that match no row, and will still be sent: {count}.", {count}))}
     ${warn("outdated", count => t("Rows that changed after their message was sent: {count}.", {count}))}
     ${warn("overtaken", count => t("Messages that left before they could be changed: {count}. Preview again to correct them.", {count}))}`;

@@ -83,11 +83,14 @@ function recipientCell({line, choose}) {
 }
 
 /** @param {CellProps} props */
-function messageCell({plan, line}) {
-  const {message, old, elsewhere = []} = line;
+function messageCell({plan, line, choose}) {
+  const {message, old, elsewhere = [], rivals = []} = line;
   return html`
     <p class="newbatch-text" dir="auto">${message?.text ?? old?.text}</p>
     ${hasNewText(line) && html`<small class="newbatch-text">${t("Earlier text: {text}", {text: old?.text ?? ""})}</small>`}
+    ${choose && rivals.map(item => html`
+      <small class="newbatch-text">${t("Also in this batch: {text}", {text: item.text})}</small>
+      <${Button} small onClick=${() => choose([line], {oldID: item.id, selected: true})}>${t("Replace that one instead")}<//>`)}
     ${message && old && !hasLeft(old) && !hasSameTimes(old, plan) && html`<small>
       ${t("Earlier times: {start} until {end}", {start: formatDateTime(old.send_at), end: formatDateTime(old.expires_at)})}
     </small>`}

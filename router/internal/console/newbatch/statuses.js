@@ -10,7 +10,7 @@ export const groups = {
 const statuses = {
   ok: {label: t("Ready|row"), group: "new", tone: "good"},
   queued: {label: t("Queued|row"), group: "new", tone: "good"},
-  changed: {label: t("Changed|row"), group: "changed", tone: "info"},
+  changed: {label: t("Changed|row"), group: "changed", tone: "info", hint: t("Select the row to replace the earlier message.")},
   replaced: {label: t("Replaced|row"), group: "changed", tone: "good"},
   present: {label: t("Unchanged|row"), group: "unchanged", tone: "neutral"},
   removed: {label: t("Removed|row"), group: "removed", hint: t("It will be sent unless you cancel it.")},
