@@ -78,7 +78,7 @@ func (f *chatFixture) startOwner() *testNode {
 			Payload: fmt.Appendf(nil, `{"id":%q,"chat":%q,"from_me":true,"type":"order"}`, m[0], m[1])})
 	}
 	w.events.own(f.t)
-	f.testNode = start(f.t, w, nil)
+	f.testNode = start(f.t, w, func(c *Config) { c.Files = chatFiles{events: w.events} })
 	return f.testNode
 }
 

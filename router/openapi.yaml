@@ -163,7 +163,7 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/UsageReport"}
               example:
-                usage: [{cliente_id: 51, sent: 1204, sent_from_phone: 87, received: 1530, deleted_at: null}]
+                usage: [{cliente_id: 51, sent: 1204, sent_from_phone: 87, received: 1530, deleted_at: null, transcribed_seconds: 340}]
                 counted_until: "2026-01-15T09:30:00.000Z"
             text/csv: {schema: {type: string}}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -2194,7 +2194,7 @@ paths:
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "424":
-          description: The provider failed, or hasn't finished yet.
+          description: The provider failed, or hasn't finished yet. `retryable` is false if it rejected the request.
           content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -8319,6 +8319,7 @@ components:
         sent: {type: integer, description: "Messages that the cluster sent, except those that WhatsApp rejected."}
         sent_from_phone: {type: integer, description: Messages from the account's phone and its other linked devices.}
         received: {type: integer, description: Messages to the account and its groups.}
+        transcribed_seconds: {type: integer, description: "Audio that was transcribed, with each voice note rounded up to a second."}
         deleted_at:
           type: [string, "null"]
           format: date-time
@@ -8474,7 +8475,7 @@ components:
       required: [possible, release, kept]
       properties:
         possible: {type: boolean, description: "`false` once a feature that `release` would misread has been used."}
-        release: {type: string, description: "The latest release that a feature can lock out, such as `1.0`. Later ones can always run."}
+        release: {type: string, description: "The oldest earlier release that can still run, such as `1.0`, or else the previous one."}
         kept: {type: boolean, description: "Whether such features are rejected, because a node has `--keep-rollback`."}
         fresh: {type: boolean, description: Present if release 1.2 or later has set up the database.}
     Redundancy:
@@ -8997,7 +8998,7 @@ components:
             - `MEDIA_UNKNOWN` (404): The message is unknown, is no longer stored, or has no file or thumbnail
             - `MEDIA_GONE` (410): WhatsApp deleted the file (after at most 30 days), and the phone no longer has it or was unlinked
             - `TRANSCRIPTION_OFF` (409): The account's setting `transcription` is off, or the node has no `--transcribe-url`
-            - `TRANSCRIPTION_FAILED` (424): The transcription provider failed, or hasn't finished yet
+            - `TRANSCRIPTION_FAILED` (424): The transcription provider failed, or hasn't finished yet; `retryable` is false if it rejected the request
             - `PHONE_AWAY` (503): The request needs the account's phone, for example to upload a deleted file again, and the phone can't be reached
             - `HISTORY_PENDING` (429): The account's previous request for older messages is still unanswered
             - `NO_HISTORY_ANCHOR` (409): The chat has no stored message from which the phone can go back
@@ -9848,6 +9849,11 @@ components:
           description: The maximum number of new chats in any 24 hours. The account's `new_chats_per_day` can only lower it.
           minimum: 1
           maximum: 100000
+        transcribe_minutes_per_day:
+          type: [integer, "null"]
+          description: Replaces the node's `--transcribe-minutes`. Absent unless set. The first use prevents a rollback to release 1.1.
+          minimum: 1
+          maximum: 100000
     PlanDetails:
       allOf:
         - {$ref: "#/components/schemas/Plan"}
@@ -9887,6 +9893,11 @@ components:
         max_new_chats_per_day:
           type: [integer, "null"]
           description: The maximum number of new chats in any 24 hours. The account's `new_chats_per_day` can only lower it.
+          minimum: 1
+          maximum: 100000
+        transcribe_minutes_per_day:
+          type: [integer, "null"]
+          description: Replaces the node's `--transcribe-minutes`. Absent unless set. The first use prevents a rollback to release 1.1.
           minimum: 1
           maximum: 100000
     PresenceRequest:

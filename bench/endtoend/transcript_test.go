@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/chromedp/chromedp"
+
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/samples"
@@ -18,15 +20,20 @@ const spokenWords = "two pizzas, please"
 
 // fakeTranscriber hears spokenWords in every note, and appends the requested language.
 type fakeTranscriber struct {
-	flag   string
-	calls  atomic.Int32
-	isDown atomic.Bool
+	flag       string
+	calls      atomic.Int32
+	isDown     atomic.Bool
+	lacksModel atomic.Bool
 }
 
 func startTranscriber(t *testing.T) *fakeTranscriber {
 	p := new(fakeTranscriber)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		p.calls.Add(1)
+		if p.lacksModel.Load() {
+			http.Error(w, `{"error":{"code":"model_not_found"}}`, http.StatusNotFound)
+			return
+		}
 		if _, file, err := r.FormFile("file"); err != nil || file.Filename != "voice.ogg" || p.isDown.Load() {
 			fmt.Fprintf(w, `{"error":%q}`, secretWord)
 			return
@@ -71,16 +78,16 @@ func TestTranscripts(t *testing.T) {
 	get(note, 424, "TRANSCRIPTION_FAILED", 4)
 
 	provider.isDown.Store(false)
-	get(note, 200, spokenWords+`"`, 2) // once for each node
+	get(note, 200, spokenWords+`"`, 1)
 	f.want(200, "POST", "/mcp", getFile, spokenWords)
 	f.want(404, "GET", transcriptPath(note)+"?sender="+f.eva, nil)
 	get(note, 200, spokenWords, 0)
 
 	f.asOperator("PATCH", "/session/settings", object{"transcription": "es"})
-	get(note, 200, spokenWords+" es", 2)
-	get(f.write(f.ana, spokenNote(f.openGroup, 1)), 200, spokenWords, 2)
+	get(note, 200, spokenWords+" es", 1)
+	get(f.write(f.ana, spokenNote(f.openGroup, 1)), 200, spokenWords, 1)
 	own := object{"to": f.ana, "type": "voice", "file": object{"data": samples.OggOpus(50, 312)}}
-	get(stringField(t, f.asOperator("POST", "/send", own), "message_id"), 200, spokenWords, 2)
+	get(stringField(t, f.asOperator("POST", "/send", own), "message_id"), 200, spokenWords, 1)
 
 	own["view_once"] = true
 	get(stringField(t, f.asOperator("POST", "/send", own), "message_id"), 404, "view-once", 0)
@@ -108,7 +115,8 @@ func TestTranscripts(t *testing.T) {
 
 func TestInboxTranscribesOnRequest(t *testing.T) {
 	t.Parallel()
-	f := startCluster(t, 1, cluster.Options{Nodes: 2, NodeArgs: []string{startTranscriber(t).flag}})
+	provider := startTranscriber(t)
+	f := startCluster(t, 1, cluster.Options{Nodes: 2, NodeArgs: []string{provider.flag}})
 	c := f.accounts[0]
 	f.receive(c, f.ana, spokenNote(cluster.NumberOf(c), 1))
 
@@ -117,8 +125,19 @@ func TestInboxTranscribesOnRequest(t *testing.T) {
 	b.waitScript(`document.body.textContent.includes("Transcription is off")`)
 
 	f.patchSettings(f.nonOwner(c), c, settings{"transcription": "auto"})
+	provider.lacksModel.Store(true)
+	b.clickButton("*", "Transcribe")
+	b.waitScript(`document.body.textContent.includes("model_not_found")`)
+
+	provider.lacksModel.Store(false)
 	b.clickButton("*", "Transcribe")
 	b.waitText("messages", spokenWords)
+
+	b.open(fmt.Sprintf("#/accounts/%d/usage", c))
+	b.waitText("transcribed", "days: 1")
+	b.open(fmt.Sprintf("#/accounts/%d/plan", c))
+	b.run(chromedp.Click("#edit-plan"), chromedp.SendKeys("#transcribe_minutes_per_day", "45"), chromedp.Click("dialog [type=submit]"))
+	b.waitText("plan", "45")
 }
 
 func (f *rollingFixture) transcriptionIsRefused() func(*cluster.Node) {
@@ -136,5 +155,10 @@ func (d *workingDay) transcribeNote(*customer) {
 	d.must(err)
 
 	d.set(settings{"transcription": "auto"})
+	d.setPlan(object{"transcribe_minutes_per_day": 5})
+	before := d.transcribedSeconds(d.c)
 	d.waitBody(d.c, transcriptPath(d.receive(d.c, d.ana, spokenNote(group, 1))), spokenWords)
+	if got := d.transcribedSeconds(d.c); got != before+1 {
+		d.t.Errorf("%d seconds are transcribed, want %d", got, before+1)
+	}
 }

@@ -32,6 +32,7 @@ func TestRollingUpgradeFromRelease11AndBack(t *testing.T) {
 	finishTraffic := f.startTraffic()
 
 	f.rollBackAndForth(checks)
+	f.endRollback(object{"transcribe_minutes_per_day": 5}, `"possible":false,"release":"1.1"`)
 
 	finishTraffic()
 	f.wantNoViolations(0)
@@ -46,7 +47,7 @@ func TestRollingUpgradeFromRelease10AndBack(t *testing.T) {
 	finishTraffic := f.startTraffic()
 
 	f.rollBackAndForth(checks)
-	f.endRollback()
+	f.endRollback(object{"suspended": true}, `"possible":true,"release":"1.1"`)
 
 	finishTraffic()
 	f.wantNoViolations(0)
@@ -81,8 +82,8 @@ func (f *rollingFixture) rollBackAndForth(checks []func(*cluster.Node)) {
 	}
 }
 
-// endRollback checks that without --keep-rollback, a new feature waits only for the last node of release 1.0.
-func (f *rollingFixture) endRollback() {
+// endRollback checks that without --keep-rollback, a plan that the old release would misread waits only for that release's last node.
+func (f *rollingFixture) endRollback(plan object, wantRollback string) {
 	nodes := f.Nodes()
 	f.roll(nodes[0], false)
 	for _, n := range nodes[1:] {
@@ -90,14 +91,13 @@ func (f *rollingFixture) endRollback() {
 		f.switchProgram(n, currentProgram(f.t))
 	}
 
-	suspend := object{"suspended": true}
-	if text := f.mustDo(nodes[1], "PATCH", "/session/plan", f.accounts[0], suspend, 503, nil); !strings.Contains(text, "UPGRADE_INCOMPLETE") {
-		f.t.Errorf("a suspension beside release 1.0: %s", text)
+	if text := f.mustDo(nodes[1], "PATCH", "/session/plan", f.accounts[0], plan, 503, nil); !strings.Contains(text, "UPGRADE_INCOMPLETE") {
+		f.t.Errorf("%v beside the old release: %s", plan, text)
 	}
 
 	f.switchProgram(nodes[0], currentProgram(f.t))
-	f.mustDo(nodes[1], "PATCH", "/session/plan", f.accounts[0], suspend, 200, nil)
-	f.waitBodyAt(nodes[1], "/cluster", `"possible":false`)
+	f.mustDo(nodes[1], "PATCH", "/session/plan", f.accounts[0], plan, 200, nil)
+	f.waitBodyAt(nodes[1], "/cluster", wantRollback)
 }
 
 // rollingFixture is a cluster whose nodes run either an old release or this tree. The features use the first account, and the traffic uses

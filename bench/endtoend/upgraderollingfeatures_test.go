@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/codes"
 )
 
 // rollingFeature is something that must hold throughout a rolling upgrade. It is called once, while all nodes run the old release. After
@@ -26,6 +27,10 @@ var rollingFeatures = []rollingFeature{
 	(*rollingFixture).disappearingMessagesOpen,     // harmless
 	(*rollingFixture).missedCallsAreListed,         // harmless
 	(*rollingFixture).erasedPeopleCanWriteAgain,    // harmless
+
+	(*rollingFixture).rejectedSendsAreListed,   // harmless
+	(*rollingFixture).searchFindsMessages,      // harmless
+	(*rollingFixture).transcribeLimitIsRefused, // refused
 }
 
 // unknownTo10 lists what happens to the features in usedBeside11 when the old release is 1.0.
@@ -40,9 +45,11 @@ var unknownTo10 = []rollingFeature{
 }
 
 func (f *rollingFixture) versionsAreShown() func(*cluster.Node) {
-	// This tree has the compatibility version of 1.1, so it reports the rollback to 1.0, which usedBeside11 ends.
 	isFrom10 := f.oldRelease == release10
-	rollback := object{"possible": isFrom10, "release": "1.0", "kept": isFrom10}
+	rollback := object{"possible": true, "release": "1.0", "kept": true}
+	if !isFrom10 {
+		rollback["release"] = "1.1" // usedBeside11 has ended the rollback to 1.0
+	}
 
 	return func(n *cluster.Node) {
 		if !f.isUpgraded[n] {
@@ -73,6 +80,40 @@ func (f *rollingFixture) plansAreRefused() func(*cluster.Node) {
 		if response.StatusCode != want {
 			f.t.Fatalf("a suspension at %s: %s %s, want %d", n.Name(), response.Status, text, want)
 		}
+	}
+}
+
+func (f *rollingFixture) transcribeLimitIsRefused() func(*cluster.Node) {
+	return func(n *cluster.Node) {
+		if f.isUpgraded[n] {
+			f.mustDo(n, "PATCH", "/session/plan", f.accounts[0], object{"transcribe_minutes_per_day": 5}, 409, nil)
+		}
+	}
+}
+
+// rejectedSendsAreListed checks that an upgraded node records a rejection by an owner of either release.
+func (f *rollingFixture) rejectedSendsAreListed() func(*cluster.Node) {
+	return func(n *cluster.Node) {
+		if !f.isUpgraded[n] {
+			return
+		}
+
+		ben := f.addPhone("Ben")
+		f.request(n, "PUT", "/opt-outs/"+ben, nil, 200)
+		f.mustDo(n, "POST", "/send", f.accounts[0], textTo(ben, "offer"), codes.RecipientOptedOut.Status, nil)
+		f.waitBodyAt(n, "/rejected-sends?to="+ben, codes.RecipientOptedOut.Name)
+	}
+}
+
+// searchFindsMessages checks that an upgraded node finds what an owner of either release has stored.
+func (f *rollingFixture) searchFindsMessages() func(*cluster.Node) {
+	return func(n *cluster.Node) {
+		if !f.isUpgraded[n] {
+			return
+		}
+
+		id := f.sendInbound(f.accounts[0], "find me")
+		f.waitBodyAt(n, "/search?q="+id, `"message_id":"`+id)
 	}
 }
 

@@ -162,7 +162,7 @@ func (y *workingYear) suspend() {
 	y.queueOffers()
 
 	y.tell("The account is suspended, and the node is killed and starts again.")
-	y.setPlan(object{"suspended": true})
+	y.setPlan(object{"suspended": true, "transcribe_minutes_per_day": 5})
 	y.openHours()
 	y.must(y.node.Restart(testCtx(y.t)))
 	y.checkState("READY")
@@ -181,6 +181,7 @@ func (y *workingYear) suspend() {
 
 	y.tell("The account is resumed.")
 	y.setPlan(object{"suspended": false})
+	y.waitBodyAt(y.node, "/session/plan", `"transcribe_minutes_per_day":5`)
 }
 
 func (y *workingYear) kill() {

@@ -67,7 +67,7 @@ var serveDocs = map[string]valueDoc{
 	"--transcribe-url":        {"URL", "Full URL of an OpenAI-compatible endpoint that turns voice notes into text.", ""},
 	"--transcribe-key-file":   {"FILE", "File with the API key for --transcribe-url.", ""},
 	"--transcribe-model":      {"NAME", "Model to request from --transcribe-url.", ""},
-	"--transcribe-minutes":    {"N", "Minutes of audio that an account can transcribe per day on this node.", ""},
+	"--transcribe-minutes":    {"N", "Minutes of audio that an account can transcribe per day, unless its plan sets them.", ""},
 	"--ffmpeg":                {"FILE", "The ffmpeg program that converts outgoing files, or off.", "ffmpeg on PATH, if installed"},
 	"--files-allow-private":   {"", "Allow sending files from private URLs. Any key with the send scope can then read them.", ""},
 

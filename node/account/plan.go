@@ -15,6 +15,7 @@ type Plan struct {
 	StorageBytes      int64
 	MinSendPaceMillis int64
 	MaxNewChatsPerDay int64
+	TranscribeMinutes int64 // per day
 }
 
 // ErrAccountSuspended means that the account's plan forbids a request.

@@ -12,6 +12,7 @@ type Traffic struct {
 	Day       time.Time // zero for the total of a period
 
 	Sent, SentFromPhone, Received int64
+	TranscribedSeconds            int64
 }
 
 // TrafficQuery selects the counts of a report.

@@ -26,7 +26,8 @@ func (s Settings) Transcribes() bool {
 // Errors of transcription.
 var (
 	ErrTranscriptionOff    = codes.TranscriptionOff.New("the account's setting transcription is off")
-	ErrNoTranscriber       = codes.TranscriptionOff.New("this node has no transcription provider (--transcribe-url)")
+	ErrNoTranscriber       = codes.TranscriptionOff.New("the account's node has no transcription provider (--transcribe-url)")
 	ErrTranscriptionFailed = codes.TranscriptionFailed.New("no transcript is available")
+	ErrTranscriptRejected  = codes.TranscriptionFailed.New("the transcription provider rejected the request")
 	ErrTranscriptionLimit  = codes.RateLimited.New("the account has too few minutes of transcription left until midnight UTC")
 )

@@ -163,8 +163,9 @@ var (
 		"WhatsApp deleted the file (after at most 30 days), and the phone no longer has it or was unlinked")
 	TranscriptionOff = add("TRANSCRIPTION_OFF", 409, "",
 		"The account's setting `transcription` is off, or the node has no `--transcribe-url`")
-	TranscriptionFailed = add("TRANSCRIPTION_FAILED", 424, "", "The transcription provider failed, or hasn't finished yet")
-	PhoneOffline        = add("PHONE_AWAY", 503,
+	TranscriptionFailed = add("TRANSCRIPTION_FAILED", 424, "",
+		"The transcription provider failed, or hasn't finished yet; `retryable` is false if it rejected the request")
+	PhoneOffline = add("PHONE_AWAY", 503,
 		"WhatsApp no longer has this file, and the account's phone is not responding; retry when the phone is online",
 		"The request needs the account's phone, for example to upload a deleted file again, and the phone can't be reached")
 	HistoryPending = add("HISTORY_PENDING", 429,

@@ -87,7 +87,7 @@ func accountInEveryTable(t *testing.T, s *store.Store, c ownership.Cliente) (*wa
 	}
 	hold.End(ownership.ErrReleased)
 	a.Guard.Quiesce()
-	if _, err := s.DB.Exec(storetest.Context(t), "INSERT INTO plans VALUES ($1, 0, 0, 0, 1000, 0)", int64(c)); err != nil {
+	if _, err := s.DB.Exec(storetest.Context(t), "INSERT INTO plans VALUES ($1, 0, 0, 0, 1000, 0, 0)", int64(c)); err != nil {
 		t.Fatal(err)
 	}
 

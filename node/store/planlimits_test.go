@@ -20,7 +20,7 @@ import (
 )
 
 func (f *usageFixture) setPlan(c int64, retention time.Duration, storage int64) {
-	storetest.Exec(f.T, f.Store, `INSERT INTO plans VALUES ($1, 0, $2, $3, 0, 0)
+	storetest.Exec(f.T, f.Store, `INSERT INTO plans VALUES ($1, 0, $2, $3, 0, 0, 0)
 		ON CONFLICT (cliente) DO UPDATE SET retention_seconds = $2, storage_bytes = $3`, c, int64(retention.Seconds()), storage)
 }
 

@@ -49,10 +49,13 @@ type usageBody struct {
 	SentFromPhone int64   `json:"sent_from_phone"`
 	Received      int64   `json:"received"`
 	DeletedAt     *string `json:"deleted_at"`
+	Transcribed   int64   `json:"transcribed_seconds"`
 }
 
 // usageColumns names the cells of a CSV row. Callers rely on their positions, so new ones go at the end.
-var usageColumns = []string{"cliente_id", "day", "sent", "sent_from_phone", "received", "deleted_at", "counted_until"}
+var usageColumns = []string{
+	"cliente_id", "day", "sent", "sent_from_phone", "received", "deleted_at", "counted_until", "transcribed_seconds",
+}
 
 // usageReport writes the response to GET /usage. It is streamed instead of paged, so that no invoice misses a page.
 type usageReport struct {
@@ -203,6 +206,7 @@ func (r *usageReport) writePage(ctx context.Context, to *bytes.Buffer) (hasMore 
 func (r *usageReport) writeRow(to *bytes.Buffer, t account.Traffic) {
 	b := usageBody{
 		Cliente: t.Cliente, Sent: t.Sent, SentFromPhone: t.SentFromPhone, Received: t.Received, DeletedAt: rest.TimeOrNull(t.DeletedAt),
+		Transcribed: t.TranscribedSeconds,
 	}
 	if r.query.ByDay {
 		b.Day = t.Day.UTC().Format(time.DateOnly)
@@ -211,7 +215,7 @@ func (r *usageReport) writeRow(to *bytes.Buffer, t account.Traffic) {
 	if r.separator != "" {
 		number := func(n int64) string { return strconv.FormatInt(n, 10) }
 		to.WriteString(r.csvLine(number(b.Cliente), b.Day, number(b.Sent), number(b.SentFromPhone), number(b.Received),
-			ptr.Val(b.DeletedAt), ptr.Val(r.countedUntil)))
+			ptr.Val(b.DeletedAt), ptr.Val(r.countedUntil), number(b.Transcribed)))
 		return
 	}
 

@@ -29,6 +29,7 @@ const (
 	minPlanStorage   = 1_000_000
 	maxPlanStorage   = 1 << 50
 	maxPlanNewChats  = 100_000
+	maxPlanMinutes   = 100_000
 )
 
 func (h *Handler) planRoutes() []call.Action {
@@ -55,6 +56,9 @@ type planBody struct {
 	StorageBytes      *int64  `json:"storage_bytes"`
 	MinSendPaceMillis *int64  `json:"min_send_pace_ms"`
 	MaxNewChatsPerDay *int64  `json:"max_new_chats_per_day"`
+
+	// TranscribeMinutes is omitted instead of null, because callers may send a response back, and release 1.1 rejects the field.
+	TranscribeMinutes int64 `json:"transcribe_minutes_per_day,omitempty"`
 }
 
 func planOf(p account.Plan) planBody {
@@ -65,6 +69,7 @@ func planOf(p account.Plan) planBody {
 		StorageBytes:      ptr.NonZero(p.StorageBytes),
 		MinSendPaceMillis: ptr.NonZero(p.MinSendPaceMillis),
 		MaxNewChatsPerDay: ptr.NonZero(p.MaxNewChatsPerDay),
+		TranscribeMinutes: p.TranscribeMinutes,
 	}
 }
 
@@ -167,9 +172,12 @@ func (h *Handler) applyPlanPatch(plan *account.Plan, patch map[string]json.RawMe
 			plan.MinSendPaceMillis, err = parsePlanLimit(name, value, 0, account.MaxSendPace.Milliseconds())
 		case "max_new_chats_per_day":
 			plan.MaxNewChatsPerDay, err = parsePlanLimit(name, value, 1, maxPlanNewChats)
+		case "transcribe_minutes_per_day":
+			plan.TranscribeMinutes, err = parsePlanLimit(name, value, 1, maxPlanMinutes)
 		case "suspended_at", "losses", "warning": // callers may send a response back
 		default:
-			err = fmt.Errorf("unknown field %q: use suspended, retention_seconds, storage_bytes, min_send_pace_ms or max_new_chats_per_day", name)
+			err = fmt.Errorf("unknown field %q: use suspended, retention_seconds, storage_bytes, min_send_pace_ms, max_new_chats_per_day "+
+				"or transcribe_minutes_per_day", name)
 		}
 		if err != nil {
 			return err

@@ -2,6 +2,7 @@ package transcribe
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,6 +10,7 @@ import (
 	"io"
 	"mime/multipart"
 	"net/http"
+	"regexp"
 	"strings"
 
 	"session-manager/node/account"
@@ -17,7 +19,7 @@ import (
 // maxResponseSize is in bytes. An hour of speech has about 60 KB of text.
 const maxResponseSize = 1 << 20
 
-// post asks the provider. Its errors omit the URL and the response's body, either of which can contain the key.
+// post asks the provider. Its errors omit the URL and the provider's message, either of which can contain the key.
 func (c *Client) post(ctx context.Context, audio io.Reader, language string) (string, error) {
 	req, err := c.newRequest(ctx, audio, language)
 	if err != nil {
@@ -30,7 +32,7 @@ func (c *Client) post(ctx context.Context, audio io.Reader, language string) (st
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
-		return "", fmt.Errorf("the provider responded with status %d", resp.StatusCode)
+		return "", c.errorOf(resp)
 	}
 
 	// whisper.cpp reports errors with status 200, and silence as a marker.
@@ -41,6 +43,46 @@ func (c *Client) post(ctx context.Context, audio io.Reader, language string) (st
 		return "", errors.New("the provider's response has no text; whisper-server needs --convert")
 	}
 	return strings.Join(strings.Fields(strings.ReplaceAll(*result.Text, "[BLANK_AUDIO]", "")), " "), nil
+}
+
+// errorOf describes a response other than 200. It wraps account.ErrTranscriptRejected unless a retry can help.
+func (c *Client) errorOf(resp *http.Response) error {
+	status := resp.StatusCode
+	code := c.errorCode(resp.Body)
+	cause := strings.TrimSpace(fmt.Sprintf("status %d %s", status, code))
+
+	switch {
+	case status >= http.StatusInternalServerError, status == http.StatusRequestTimeout, status == http.StatusConflict,
+		status == http.StatusTooManyRequests && code != "insufficient_quota":
+		return fmt.Errorf("the provider responded with %s", cause)
+	case strings.Contains(code, "model"):
+		cause += "; check --transcribe-model"
+	case status == http.StatusUnauthorized, status == http.StatusForbidden:
+		cause += "; check --transcribe-key-file"
+	case status == http.StatusNotFound, status < http.StatusBadRequest:
+		cause += "; check --transcribe-url and --transcribe-model"
+	}
+	return fmt.Errorf("%w with %s", account.ErrTranscriptRejected, cause)
+}
+
+// codePattern matches codes such as model_not_found and DeploymentNotFound, but no free text.
+var codePattern = regexp.MustCompile(`^[A-Za-z_]{1,64}$`)
+
+// errorCode returns the code or type of an error in OpenAI's format, or "" if neither is safe to show.
+func (c *Client) errorCode(body io.Reader) string {
+	var result struct {
+		Error struct {
+			Code string `json:"code"`
+			Type string `json:"type"`
+		} `json:"error"`
+	}
+	_ = json.NewDecoder(io.LimitReader(body, maxResponseSize)).Decode(&result) // fields of another format stay empty
+
+	code := cmp.Or(result.Error.Code, result.Error.Type)
+	if !codePattern.MatchString(code) || c.cfg.Key != "" && strings.Contains(code, c.cfg.Key) {
+		return ""
+	}
+	return code
 }
 
 func (c *Client) newRequest(ctx context.Context, audio io.Reader, language string) (*http.Request, error) {
@@ -64,6 +106,7 @@ func (c *Client) newRequest(ctx context.Context, audio io.Reader, language strin
 	req.Header.Set("Content-Type", form.FormDataContentType())
 	if c.cfg.Key != "" {
 		req.Header.Set("Authorization", "Bearer "+c.cfg.Key)
+		req.Header.Set("Api-Key", c.cfg.Key) // for Azure
 	}
 	return req, nil
 }

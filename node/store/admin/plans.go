@@ -17,6 +17,9 @@ import (
 // Release 1.0 would ignore a plan, and send for a suspended account.
 var planFeature = Feature{Name: "PATCH /session/plan", Version: 2}
 
+// Release 1.1 would apply --transcribe-minutes instead, and delete a plan that has no other limit.
+var transcribeLimit = Feature{Name: "the limit transcribe_minutes_per_day", Version: 3}
+
 // Plans stores the plans of accounts. An account's owner reads its plan with the settings.
 type Plans struct {
 	db       *database.Client
@@ -58,14 +61,21 @@ func (s *Plans) ChangePlan(ctx context.Context, c ownership.Cliente, change func
 			_, err := s.db.Exec(ctx, "DELETE FROM plans WHERE cliente = $1", int64(c))
 			return err
 		}
-		if rejected = s.versions.Require(ctx, planFeature); rejected != nil {
+
+		feature := planFeature
+		if plan.TranscribeMinutes > 0 {
+			feature = transcribeLimit
+		}
+		if rejected = s.versions.Require(ctx, feature); rejected != nil {
 			return rejected
 		}
 
 		_, err := s.db.Exec(ctx, `UPDATE plans
-			SET suspended_at = $2, retention_seconds = $3, storage_bytes = $4, min_send_pace_ms = $5, max_new_chats_per_day = $6
+			SET suspended_at = $2, retention_seconds = $3, storage_bytes = $4, min_send_pace_ms = $5, max_new_chats_per_day = $6,
+				transcribe_minutes_per_day = $7
 			WHERE cliente = $1`,
-			int64(c), database.Micros(plan.SuspendedAt), plan.RetentionSeconds, plan.StorageBytes, plan.MinSendPaceMillis, plan.MaxNewChatsPerDay)
+			int64(c), database.Micros(plan.SuspendedAt), plan.RetentionSeconds, plan.StorageBytes, plan.MinSendPaceMillis, plan.MaxNewChatsPerDay,
+			plan.TranscribeMinutes)
 		return err
 	})
 	if rejected != nil {
@@ -77,7 +87,7 @@ func (s *Plans) ChangePlan(ctx context.Context, c ownership.Cliente, change func
 // lock returns an account's plan, and locks its row until the transaction ends. It creates the row if it is missing.
 func (s *Plans) lock(ctx context.Context, c ownership.Cliente) (account.Plan, error) {
 	var row settings.PlanRow
-	err := s.db.QueryRow(ctx, "INSERT INTO plans (cliente, "+settings.PlanColumns+`) VALUES ($1, 0, 0, 0, 0, 0)
+	err := s.db.QueryRow(ctx, "INSERT INTO plans (cliente, "+settings.PlanColumns+`) VALUES ($1, 0, 0, 0, 0, 0, 0)
 		ON CONFLICT (cliente) DO UPDATE SET suspended_at = plans.suspended_at RETURNING `+settings.PlanColumns, int64(c)).Scan(row.Fields()...)
 	return row.Plan(), err
 }

@@ -77,7 +77,7 @@ func TestFindsWhatEachAccountAndKeyMaySee(t *testing.T) {
 		storetest.Exec(t, s, "UPDATE opt_outs SET phone = '5491155550001' WHERE cliente = 4")
 		s.Rejected.Reject(5, account.SendIdentity{}, account.RejectedSend{Recipient: ana})
 		storetest.Exec(t, s, "UPDATE missed_calls SET chat = $1 WHERE cliente = 6", ana)
-		storetest.Exec(t, s, "INSERT INTO plans VALUES (3, 1, 0, 0, 0, 0), (4, 0, 0, 0, 0, 0)")
+		storetest.Exec(t, s, "INSERT INTO plans VALUES (3, 1, 0, 0, 0, 0, 0), (4, 0, 0, 0, 0, 0, 0)")
 		storetest.Exec(t, s, "UPDATE clientes SET last_device = jid, jid = NULL WHERE cliente = 5")
 		storetest.Exec(t, s, "UPDATE clientes SET jid = '34600000000:1@s.whatsapp.net' WHERE cliente = 6")
 		storetest.Exec(t, s, "UPDATE clientes SET desired = 'deleted' WHERE cliente = 7")

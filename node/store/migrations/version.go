@@ -10,7 +10,7 @@ import (
 
 // releases has the first release of each compatibility version, starting with version 1. Add a release if it has a feature that the
 // previous one would misread.
-var releases = [...]string{"1.0", "1.1"}
+var releases = [...]string{"1.0", "1.1", "1.2"}
 
 // Version is this program's compatibility version. A node publishes it in etcd, and birth.min_version has the lowest one that may use
 // the database.

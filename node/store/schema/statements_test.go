@@ -265,6 +265,10 @@ var exemptWrites = map[string]int{
 	"traffic.addCursorsSQL":   1,
 	"traffic.moveCursorsSQL":  1,
 
+	// A transcription costs the same on any node, and a stopped account has no owner.
+	"traffic.chargeSQL": 1,
+	"traffic.refundSQL": 1,
+
 	// Backups concern the whole store.
 	"dump.Backups.Resume":            1,
 	"eventlog.SkipAfterRestore":      1,

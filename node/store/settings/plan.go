@@ -8,16 +8,16 @@ import (
 )
 
 // PlanColumns lists the columns of the table plans that make up a PlanRow.
-const PlanColumns = "suspended_at, retention_seconds, storage_bytes, min_send_pace_ms, max_new_chats_per_day"
+const PlanColumns = "suspended_at, retention_seconds, storage_bytes, min_send_pace_ms, max_new_chats_per_day, transcribe_minutes_per_day"
 
 // PlanRow receives PlanColumns. They are NULL in an outer join if the account has no plan.
 type PlanRow struct {
-	suspendedAt, retention, storage, pace, newChats *int64
+	suspendedAt, retention, storage, pace, newChats, transcribe *int64
 }
 
 // Fields returns the destinations for scanning or unmarshaling PlanColumns.
 func (r *PlanRow) Fields() []any {
-	return []any{&r.suspendedAt, &r.retention, &r.storage, &r.pace, &r.newChats}
+	return []any{&r.suspendedAt, &r.retention, &r.storage, &r.pace, &r.newChats, &r.transcribe}
 }
 
 // Plan returns the plan that was read.
@@ -29,5 +29,6 @@ func (r *PlanRow) Plan() account.Plan {
 		StorageBytes:      ptr.Val(r.storage),
 		MinSendPaceMillis: ptr.Val(r.pace),
 		MaxNewChatsPerDay: ptr.Val(r.newChats),
+		TranscribeMinutes: ptr.Val(r.transcribe),
 	}
 }

@@ -15,7 +15,7 @@ const secondsPerDay = 24 * 60 * 60
 
 // reportSQL sums the counts of the accounts $1 from day $2 until before day $3. $4: by day; $5: with deleted accounts.
 const reportSQL = `SELECT cliente, deleted_at, CASE WHEN $4::boolean THEN day * 86400000000 ELSE 0 END,
-	SUM(sent)::bigint, SUM(sent_from_phone)::bigint, SUM(received)::bigint
+	SUM(sent)::bigint, SUM(sent_from_phone)::bigint, SUM(received)::bigint, SUM(transcribed_seconds)::bigint
 	FROM usage_days WHERE cliente = ANY ($1::bigint[]) AND day >= $2 AND day < $3 AND ($5::boolean OR deleted_at = 0)
 	GROUP BY 1, 2, 3 ORDER BY 1, 2, 3`
 
@@ -40,7 +40,7 @@ func (c *Counter) Report(ctx context.Context, among []ownership.Cliente, q accou
 
 	all, err := dbutil.NewRowIterWithError(rows, func(row dbutil.Scannable) (t account.Traffic, err error) {
 		var deletedAt, day int64
-		err = row.Scan(&t.Cliente, &deletedAt, &day, &t.Sent, &t.SentFromPhone, &t.Received)
+		err = row.Scan(&t.Cliente, &deletedAt, &day, &t.Sent, &t.SentFromPhone, &t.Received, &t.TranscribedSeconds)
 		t.DeletedAt = database.FromMicros(deletedAt)
 		t.Day = database.FromMicros(day)
 		return t, err

@@ -1,5 +1,5 @@
 // Package media serves the files of messages: GET /messages/{id}/media, and the operations on media IDs that the Cloud API's routes use.
-// Any node downloads a file. Uploads, and requests to the phone for an expired file, run at the account's owner.
+// Any node downloads a file. Uploads, transcriptions, and requests to the phone for an expired file, run at the account's owner.
 package media
 
 import (
@@ -32,8 +32,9 @@ func New(base *api.Handler, files Files) *Handler { return &Handler{base, files}
 
 // Wire numbers of the actions that only nodes request.
 const (
-	reuploadNumber = 28
-	uploadNumber   = 51
+	reuploadNumber   = 28
+	uploadNumber     = 51
+	transcribeNumber = 101
 )
 
 // Routes returns the rows of the route table for files.
@@ -43,6 +44,7 @@ func (h *Handler) Routes() []call.Action {
 			Local: h.Media},
 		{Name: "transcript", Route: "GET /messages/{id}/transcript", Scope: keys.Read, Flags: call.Slow, Query: "sender chat",
 			Local: h.Transcript},
+		{Name: "transcript", Number: transcribeNumber, Flags: call.Slow | call.Sessionless, Owner: h.transcribe},
 		{Name: "upload", Number: uploadNumber, Flags: call.Slow | call.MustExist | call.AcceptsFile, Owner: h.upload},
 		{Name: "reupload", Number: reuploadNumber, Flags: call.Slow | call.MustExist, Owner: h.reupload},
 	}

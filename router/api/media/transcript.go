@@ -40,11 +40,30 @@ func (h *Handler) Transcript(ctx context.Context, req *call.Request) call.Respon
 		return req.Reject(codes.MediaUnknown, "A view-once message can't be transcribed")
 	}
 
-	f, err := h.fetch(ctx, req, account.FileRef{MessageID: req.Arg("id"), Chat: message.Chat, Sender: message.From, Transcript: true})
-	if errors.Is(err, account.ErrTranscriptionLimit) {
+	forwarded := *req
+	forwarded.Action = h.api.ActionByNumber(transcribeNumber)
+	forwarded.Args = []call.Arg{{Name: "id", Value: req.Arg("id")}, {Name: "chat", Value: message.Chat}, {Name: "sender", Value: message.From}}
+	resp := h.api.Forward(&forwarded)
+
+	// The owner is unreachable, or has a release before 1.2. A second transcription is better than none.
+	if resp.Status == http.StatusServiceUnavailable && resp.Owner == "" && ctx.Err() == nil {
+		return h.transcribe(ctx, &forwarded, nil)
+	}
+	return resp
+}
+
+// transcribe runs on the owner, or on the node that would own a stopped account, so that one cache serves the whole cluster.
+func (h *Handler) transcribe(ctx context.Context, req *call.Request, _ account.Session) call.Response {
+	f, err := h.fetch(ctx, req, account.FileRef{MessageID: req.Arg("id"), Chat: req.Arg("chat"), Sender: req.Arg("sender"), Transcript: true})
+	switch {
+	case errors.Is(err, account.ErrTranscriptionLimit):
 		midnight := time.Now().Truncate(24 * time.Hour).Add(24 * time.Hour)
 		return req.RejectFor(time.Until(midnight), codes.RateLimited, err.Error())
-	} else if err != nil {
+	case errors.Is(err, account.ErrTranscriptRejected):
+		body := req.ErrorBody(codes.TranscriptionFailed, err.Error())
+		body.Retryable = false
+		return req.RejectWith(codes.TranscriptionFailed, body, 0)
+	case err != nil:
 		return h.rejectFile(req, err)
 	}
 	defer f.Close()

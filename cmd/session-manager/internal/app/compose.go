@@ -52,7 +52,7 @@ func (a *app) join(ctx context.Context) (err error) {
 		DeviceName: o.DeviceName, Endpoint: o.WhatsAppEndpoint, RootKey: o.WhatsAppRootKey, Proxy: o.Proxy,
 		ProxyGuard: o.addressGuard(o.PrivateProxies), SendPace: o.SendPace, MaxPendingSends: a.maxPendingSends(),
 		PublicURL: o.PublicURL, FileGuard: o.addressGuard(o.Media.AllowPrivate), Dir: o.Media.Dir, Spool: a.spool, MaxFileSize: o.Media.MaxSize,
-		CacheSize: o.Media.Cache, Converters: o.Media.Converters, Transcriber: transcribe.New(o.Media.Transcribe, o.Log),
+		CacheSize: o.Media.Cache, Converters: o.Media.Converters, Transcriber: transcribe.New(o.Media.Transcribe, a.store.Traffic, o.Log),
 		Timing: o.Timing, Log: o.Log, Registerer: a.registry, WebVersion: o.WebVersion, LoginRate: o.StartRate,
 		Versions: a.store.WebVersions, CountMessages: a.countMessages, Node: o.nameInFailures(),
 	})

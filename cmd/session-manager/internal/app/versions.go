@@ -6,7 +6,8 @@ import (
 	"session-manager/node/store/migrations"
 )
 
-// rollbackInfo is the part of /cluster that says whether the previous compatibility version can still run on the database.
+// rollbackInfo is the part of /cluster that names the oldest release that can still run on the database. If no earlier one can, it names
+// the previous release as impossible.
 type rollbackInfo struct {
 	Possible bool   `json:"possible"`
 	Release  string `json:"release"`
@@ -22,9 +23,10 @@ func (a *app) readStoreOrigin(ctx context.Context) error {
 
 // rollbackInfo needs no statement, so that /cluster responds during an outage of the database.
 func (a *app) rollbackInfo() *rollbackInfo {
+	minimum := max(1, a.identity.get().MinVersion)
 	info := &rollbackInfo{
-		Possible: a.identity.get().MinVersion < migrations.Version,
-		Release:  migrations.ReleaseOf(migrations.Version - 1),
+		Possible: minimum < migrations.Version,
+		Release:  migrations.ReleaseOf(min(minimum, migrations.Version-1)),
 		Fresh:    a.isStoreFresh,
 	}
 

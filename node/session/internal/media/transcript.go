@@ -40,7 +40,7 @@ func (sh *Shared) Transcript(ctx context.Context, c ownership.Cliente, settings 
 		}
 		defer audio.Close()
 
-		text, err := sh.Config.Transcriber.Text(ctx, holder, io.NewSectionReader(audio, 0, audio.Size), settings.Transcription)
+		text, err := sh.Config.Transcriber.Text(ctx, holder, io.NewSectionReader(audio, 0, audio.Size), settings)
 		return textSource{strings.NewReader(text)}, err
 	})
 

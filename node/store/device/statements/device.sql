@@ -33,7 +33,7 @@ SELECT c.cliente, d.jid, d.lid, d.registration_id, d.noise_key, d.identity_key,
 	c.desired,
 	(SELECT COALESCE(MAX(erased_at), 0) FROM erased_people p WHERE p.cliente = c.cliente),
 	(SELECT json_build_array(t.settings, t.has_opt_outs::integer, t.has_bot_pauses::integer, t.no_recover_missed::integer,
-			p.suspended_at, p.retention_seconds, p.storage_bytes, p.min_send_pace_ms, p.max_new_chats_per_day)
+			p.suspended_at, p.retention_seconds, p.storage_bytes, p.min_send_pace_ms, p.max_new_chats_per_day, p.transcribe_minutes_per_day)
 		FROM (SELECT 1) AS one LEFT JOIN settings t ON t.cliente = c.cliente LEFT JOIN plans p ON p.cliente = c.cliente),
 	(SELECT json_agg(json_build_array(chat, seconds, set_at)) FROM (
 		SELECT chat, seconds, set_at FROM timers t WHERE t.cliente = c.cliente ORDER BY t.set_at DESC LIMIT $6

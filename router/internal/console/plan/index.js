@@ -38,6 +38,9 @@ const limits = [{
 }, {
   name: "max_new_chats_per_day", unit: 1, min: 1, max: 100000, format: formatCount,
   title: t("Maximum new chats per day"), label: t("Maximum new chats per day"), hint: t("The account's settings can only lower it."),
+}, {
+  name: "transcribe_minutes_per_day", unit: 1, min: 1, max: 100000, format: formatCount,
+  title: t("Minutes of transcription per day"), label: t("Minutes of transcription per day"), hint: t("It replaces the node's limit."),
 }];
 
 /** @param {TabProps} props */
@@ -82,6 +85,7 @@ function useDefaults(me, cliente, account, plan) {
     storage_bytes: ofNode(account?.storage?.limit_bytes, formatBytes),
     min_send_pace_ms: pace === undefined ? t("Not set") : t("Not set (currently {value})", {value: formatDuration(pace / 1000)}),
     max_new_chats_per_day: t("{value} (default)", {value: t("No limit")}),
+    transcribe_minutes_per_day: t("The node's limit"),
   };
 }
 

@@ -6,7 +6,7 @@ export const dateOf = ms => new Date(ms).toISOString().slice(0, 10);
 
 /**
  * useDays loads the last days of some accounts, including today. daysOf returns an account's days, oldest first. Each has the numbers of
- * messages that were sent, sent from the phone, and received.
+ * messages that were sent, sent from the phone, and received, and the seconds that were transcribed.
  * @param {(string | number)[]} clientes @param {number} length
  */
 export function useDays(clientes, length) {
@@ -19,7 +19,7 @@ export function useDays(clientes, length) {
     const rows = loaded.data?.usage.filter(row => row.cliente_id === Number(cliente) && !row.deleted_at);
     return days.map(day => {
       const row = rows?.find(r => r.day === day);
-      return {day, counts: row ? [row.sent, row.sent_from_phone, row.received] : [0, 0, 0]};
+      return {day, counts: row ? [row.sent, row.sent_from_phone, row.received] : [0, 0, 0], transcribed: row?.transcribed_seconds ?? 0};
     });
   }
   return {loaded, daysOf};

@@ -9,6 +9,7 @@ export default {
   "Messages per day": "Mensajes por día",
   "Messages per day. In total: {sent} sent, {phone} from the phone and {received} received.":
     "Mensajes por día. En total: {sent} enviados, {phone} desde el teléfono y {received} recibidos.",
+  "Minutes transcribed in 30 days: {n}": "Minutos transcritos en 30 días: {n}",
   "Month (UTC)": "Mes (UTC)",
   "No messages": "Sin mensajes",
   "No messages in the last 30 days": "Sin mensajes en los últimos 30 días",

@@ -1,5 +1,5 @@
 // An account's messages of the last 30 days.
-import {formatTime, locale} from "../lib/format.js";
+import {formatCount, formatTime, locale} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
 import {Async} from "../lib/ui.js";
@@ -26,6 +26,7 @@ const texts = {
 export default function Usage({me, cliente}) {
   const {loaded, daysOf} = useDays([cliente], 30);
   const countedUntil = loaded.data?.counted_until;
+  const minutes = Math.ceil(daysOf(cliente).reduce((sum, day) => sum + day.transcribed, 0) / 60);
   const periods = daysOf(cliente).map(({day, counts}, i) => {
     const label = dayFormat.format(new Date(day));
     return {label, tick: i % 6 === 3 ? label : "", counts};
@@ -36,5 +37,6 @@ export default function Usage({me, cliente}) {
       <span class="grow muted">${countedUntil && t("Counted until {time}", {time: formatTime(countedUntil)})}</span>
       <${DownloadUsage} me=${me} />
     </div>
-    <${Async} of=${loaded}>${() => html`<${ChartCard} series=${series} periods=${periods} texts=${texts} />`}<//>`;
+    <${Async} of=${loaded}>${() => html`<${ChartCard} series=${series} periods=${periods} texts=${texts} />`}<//>
+    ${minutes > 0 && html`<p id="transcribed" class="muted">${t("Minutes transcribed in 30 days: {n}", {n: formatCount(minutes)})}</p>`}`;
 }
