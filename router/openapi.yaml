@@ -256,6 +256,9 @@ paths:
                   offline_phones: {total: 0, items: []}
                   incomplete_gaps: {total: 0, items: []}
                   suspended_accounts: {total: 0, items: []}
+                  full_accounts: {total: 0, items: []}
+                  outboxes_without_key: {total: 0, items: []}
+                  bridges_without_key: {total: 0, items: []}
                   stuck_outboxes: {total: 0, items: []}
                   paused_outboxes: {total: 0, items: []}
                   expiring_batches: {total: 0, items: []}
@@ -7511,7 +7514,7 @@ components:
       properties:
         used_bytes: {type: [integer, "null"], description: "The account's usage, or `null` until it has been measured.", minimum: 0}
         limit_bytes: {type: [integer, "null"], description: "The value of `--account-storage`, or `null` without a limit.", minimum: 1}
-        full: {type: boolean, description: Whether sends and new outbox items get `ACCOUNT_STORAGE_FULL`.}
+        full: {type: boolean, description: Whether sends and new outbox items other than replies get `ACCOUNT_STORAGE_FULL`.}
         measured_at: {type: [string, "null"], format: date-time, description: When the usage was measured.}
     AccountWebhookHealth:
       type: object
@@ -8211,6 +8214,15 @@ components:
         suspended_accounts:
           $ref: "#/components/schemas/AccountProblems"
           description: Accounts that an operator has suspended.
+        full_accounts:
+          $ref: "#/components/schemas/AccountProblems"
+          description: Accounts that are at their storage limit, and send only replies.
+        outboxes_without_key:
+          $ref: "#/components/schemas/AccountProblems"
+          description: Accounts with queued items whose API key is gone.
+        bridges_without_key:
+          $ref: "#/components/schemas/AccountProblems"
+          description: Accounts with a Chatwoot bridge whose API key is gone.
         stuck_outboxes: {$ref: "#/components/schemas/AccountProblems"}
         paused_outboxes:
           $ref: "#/components/schemas/OutboxProblems"

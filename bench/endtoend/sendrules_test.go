@@ -91,7 +91,7 @@ func newRuleFixture(base *fixture) *ruleFixture {
 	f := &ruleFixture{outboxFixture: base.withOutbox()}
 	f.set(settings{"opt_out_keywords": []string{"stop"}, "opt_out_reply": "Bye"})
 	// A paused webhook keeps the storage limit from pruning.
-	f.call("POST", "/webhooks", object{"url": f.serveFile(nil), "events": []string{"message"}, "paused": true}, http.StatusCreated, nil)
+	f.call("POST", "/webhooks", object{"url": f.serveFile(nil), "events": []string{"message.sent"}, "paused": true}, http.StatusCreated, nil)
 
 	f.ana = f.saveStoryContacts(f.node, f.c, 1)[0]
 	f.group = f.create("/groups", groupWith(f.ana)).ID

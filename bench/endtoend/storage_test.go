@@ -22,14 +22,15 @@ type storageInfo struct {
 	Full  bool  `json:"full"`
 }
 
-// startWithStorageLimit starts a cluster that allows 1 MB per account. Its account has a webhook for incoming messages, at the path hook.
+// startWithStorageLimit starts a cluster that allows 1 MB per account. Its account has a webhook for messages, at the path hook.
 func startWithStorageLimit(t *testing.T, o cluster.Options, paused bool) (f *outboxFixture, hook string) {
 	o.NodeArgs = []string{"--account-storage", "1MB", cluster.AllowPrivate}
 	f = startCluster(t, 1, o).withOutbox()
 	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(receiver.Close)
 	var created struct{ ID string }
-	f.call("POST", "/webhooks", object{"url": receiver.URL, "events": []string{"message"}, "paused": paused}, http.StatusCreated, &created)
+	events := []string{"message", "message.sent"}
+	f.call("POST", "/webhooks", object{"url": receiver.URL, "events": events, "paused": paused}, http.StatusCreated, &created)
 	return f, "/webhooks/" + created.ID
 }
 
@@ -81,7 +82,7 @@ func TestStorageLimitPrunesDeliveredEvents(t *testing.T) {
 	f, _ := startWithStorageLimit(t, cluster.Options{Nodes: 1, Embedded: true}, false)
 	first := f.sendWhenPossible("first", longestText)
 	f.waitStorage("two copies of the text", func(s storageInfo) bool { return s.Used > 524_000 && s.Used < 550_000 && s.Limit == 1_000_000 })
-	for n := range 4 { // the webhook skips their events
+	for n := range 4 {
 		f.sendWhenPossible(fmt.Sprint(n), longestText)
 	}
 	f.waitStorage("a pruned log", func(s storageInfo) bool { return s.Used <= s.Limit && f.countRows("expired") > 0 })
@@ -130,6 +131,7 @@ func TestFullAccountRejectsSendsButKeepsWorking(t *testing.T) {
 	f.waitItem(queued.ID, "sent")
 
 	f.call("POST", hook+"/pause", object{"paused": false}, http.StatusOK, nil)
+	f.waitStorage("room", func(s storageInfo) bool { return !s.Full })
 	f.sendWhenPossible("new", "new")
 }
 

@@ -89,7 +89,7 @@ func TestCheckReportsALostMasterKey(t *testing.T) {
 	wantCheck(t, url, 0, "1 node")
 }
 
-func TestCheckReportsLostAPIKeys(t *testing.T) {
+func TestLostAPIKeyIsTheAccountsProblem(t *testing.T) {
 	data := t.TempDir()
 	st := openStore(t, data)
 	for c, key := range map[ownership.Cliente]string{51: "cluster gone 1 0", 52: ""} {
@@ -106,7 +106,10 @@ func TestCheckReportsLostAPIKeys(t *testing.T) {
 	}
 
 	url := startCheckedNode(t, data)
-	testwait.Eventually(t, "the first check", func() bool { return strings.Contains(getBody(t, url+"/cluster"), "Chatwoot: ") })
-	wantCheck(t, url, 1, "created them is gone; accounts: [51]")
-	wantCheck(t, url, 1, "the bridge is gone; accounts: [51]")
+	for _, kind := range []string{"outboxes_without_key", "bridges_without_key"} {
+		testwait.Eventually(t, kind, func() bool {
+			return strings.Contains(getBody(t, url+"/overview"), kind+`":{"total":1,"items":[{"cliente_id":51,`)
+		})
+	}
+	wantCheck(t, url, 0, "1 node")
 }

@@ -79,6 +79,8 @@ type OutboxRequest struct {
 	Tag       string
 	IsReply   bool   // see OutboxItem
 	APIKey    string // an opaque reference to the caller's API key; empty if no key was required
+
+	Addresses []string // all known JIDs of the recipient
 }
 
 // Priority returns the priority of the request's item. Only the untagged, unscheduled messages of a person or a help desk have one.

@@ -43,6 +43,9 @@ type Overview struct {
 	IncompleteGaps    Sample[Problem]
 	WaitingChats      Sample[Problem]
 	SuspendedAccounts Sample[Problem]
+	FullAccounts      Sample[Problem]
+
+	OutboxesWithoutKey, BridgesWithoutKey Sample[Problem]
 
 	PausedOutboxes, ExpiringBatches Sample[OutboxProblem]
 	FailedMessages                  Sample[Failures]

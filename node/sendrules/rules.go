@@ -14,7 +14,7 @@ const (
 	OptOuts     Rule = "Opt-outs"    // a person on the opt-out list gets nothing
 	NewChats    Rule = "New chats"   // a stranger counts against new_chats_per_day
 	Pace        Rule = "Pace"        // the request takes a turn under send_pace_ms
-	Storage     Rule = "Storage"     // an account at its storage limit is rejected
+	Storage     Rule = "Storage"     // an account at its storage limit is rejected, unless it replies
 	BotPause    Rule = "Bot pause"   // a request with unless_bot_paused is rejected in a paused chat, and beyond bot_turns_per_hour
 	Suspension  Rule = "Suspension"  // a suspended account is rejected
 	Idempotency Rule = "Idempotency" // a retry with the same key is replayed

@@ -165,3 +165,5 @@ func (acct *fakeAccount) DeleteNewChat(_ context.Context, jids address.Chat) err
 	acct.update(func() { acct.newChats = slices.DeleteFunc(acct.newChats, chatWith(jids)) })
 	return nil
 }
+
+func (*fakeAccount) AwaitsReply(context.Context, address.Chat) (bool, error) { return false, nil }

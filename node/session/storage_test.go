@@ -12,12 +12,15 @@ import (
 	"session-manager/bench/emulator"
 	"session-manager/bench/emulator/phone"
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/lib/autokey"
 )
 
 type noStorageLimit struct{}
 
 func (noStorageLimit) CheckStorage(context.Context) error { return nil }
+
+func (noStorageLimit) AwaitsReply(context.Context, address.Chat) (bool, error) { return false, nil }
 
 func (noStorageLimit) HistoryRoom(context.Context) (int64, error) { return math.MaxInt64, nil }
 

@@ -157,13 +157,13 @@ func TestPlanStorageAppliesOnEveryNode(t *testing.T) {
 		for limit, want := range map[int64]int64{2 * storageLimit: storageLimit, 0: math.MaxInt64} {
 			change(storageLimit)
 			testwait.Eventually(t, "a full account", func() bool {
-				_, err := other.OutboxRoom(f.Ctx, 5)
+				_, err := other.OutboxRoom(f.Ctx, 5, nil)
 				return errors.Is(err, account.ErrStorageFull) && errors.Is(meter.CheckStorage(f.Ctx), account.ErrStorageFull)
 			})
 
 			change(limit)
 			f.Check(meter.CheckStorage(f.Ctx))
-			if room, err := other.OutboxRoom(f.Ctx, 5); room != want || err != nil {
+			if room, err := other.OutboxRoom(f.Ctx, 5, nil); room != want || err != nil {
 				t.Errorf("with the limit %d, the outbox has room for %d bytes, %v; want %d", limit, room, err, want)
 			}
 		}

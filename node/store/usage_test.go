@@ -44,7 +44,7 @@ func onUsage(t *testing.T, test func(t *testing.T, f *usageFixture)) {
 }
 
 func (f *usageFixture) tracker(limit int64) *usage.Tracker {
-	tracker := usage.NewTracker(f.Store.DB, limit, prometheus.NewRegistry())
+	tracker := usage.NewTracker(f.Store.DB, f.Store.Webhooks, limit, prometheus.NewRegistry())
 	f.T.Cleanup(tracker.Close)
 	return tracker
 }
@@ -94,8 +94,8 @@ func (f *usageFixture) keepTexts(n int) {
 // pausedWebhook adds a webhook that has received the events up to a sequence number.
 func (f *usageFixture) pausedWebhook(delivered int64) {
 	f.T.Helper()
-	f.Check(f.Store.Webhooks.PutWebhook(f.Ctx, account.Webhook{ID: "wh_1", Cliente: 5, Enabled: true, Paused: true},
-		account.StartPoint{Sequence: delivered + 1}))
+	w := account.Webhook{ID: "wh_1", Cliente: 5, Events: []string{"*"}, Enabled: true, Paused: true}
+	f.Check(f.Store.Webhooks.PutWebhook(f.Ctx, w, account.StartPoint{Sequence: delivered + 1}))
 }
 
 func (f *usageFixture) deadLetter(sequence int64, reason string) {

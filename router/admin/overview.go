@@ -81,6 +81,10 @@ type attentionBody struct {
 	Expiring *sampleBody[outboxProblemBody] `json:"expiring_batches"`
 	Failed   *sampleBody[failuresBody]      `json:"failed_messages"`
 	Waiting  *sampleBody[waitingChatsBody]  `json:"waiting_chats"`
+
+	Full               *sampleBody[problemBody] `json:"full_accounts"`
+	OutboxesWithoutKey *sampleBody[problemBody] `json:"outboxes_without_key"`
+	BridgesWithoutKey  *sampleBody[problemBody] `json:"bridges_without_key"`
 }
 
 type sampleBody[T any] struct {
@@ -215,7 +219,9 @@ func overview(ctx context.Context, req *call.Request, source Overviews) (call.Re
 		Offline: sampleOf(o.Offline, limit, problemOf), Outboxes: sampleOf(o.StuckOutboxes, limit, problemOf),
 		Paused: sampleOf(o.PausedOutboxes, limit, outboxProblemOf), Expiring: sampleOf(o.ExpiringBatches, limit, outboxProblemOf),
 		Failed: sampleOf(o.FailedMessages, limit, failuresOf), Waiting: sampleOf(o.WaitingChats, limit, waitingChatsOf),
-		Gaps: sampleOf(o.IncompleteGaps, limit, problemOf),
+		Gaps: sampleOf(o.IncompleteGaps, limit, problemOf), Full: sampleOf(o.FullAccounts, limit, problemOf),
+		OutboxesWithoutKey: sampleOf(o.OutboxesWithoutKey, limit, problemOf),
+		BridgesWithoutKey:  sampleOf(o.BridgesWithoutKey, limit, problemOf),
 	}}
 	b.Accounts.States = o.States
 	for _, n := range o.States {

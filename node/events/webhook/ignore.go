@@ -6,6 +6,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/address"
+	"session-manager/node/lib/numberform"
 	"session-manager/node/lib/phonenumber"
 )
 
@@ -19,14 +20,23 @@ func parseIgnoreList(entries []string) ignoreList {
 	list := ignoreList{suffixes: entries}
 	for _, entry := range entries {
 		if chat, err := address.Parse(entry); err == nil {
-			list.chats = append(list.chats, chat)
+			list.chats = append(list.chats, withUnassigned(chat))
 		}
 	}
 	return list
 }
 
+func withUnassigned(chat address.Chat) address.Chat {
+	for _, phone := range chat.Phones() {
+		if short := numberform.Unassigned(phone); short != "" {
+			return append(slices.Clip(chat), address.Phone(short))
+		}
+	}
+	return chat
+}
+
 func (l *ignoreList) has(chat address.Chat) bool {
-	return slices.ContainsFunc(l.chats, chat.Is) ||
+	return slices.ContainsFunc(l.chats, withUnassigned(chat).Is) ||
 		slices.ContainsFunc(l.suffixes, func(suffix string) bool { return strings.HasSuffix(chat.JID(), suffix) })
 }
 

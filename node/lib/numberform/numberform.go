@@ -33,6 +33,15 @@ func Other(number string) string {
 	return ""
 }
 
+// Unassigned returns a Brazilian mobile number without its ninth digit if the rest starts with 0 or 1, and "" otherwise. No line has such
+// a number, so it can't be another person's. Other leaves it out, because stored keys depend on its results.
+func Unassigned(number string) string {
+	if len(number) == 13 && strings.HasPrefix(number, "55") && number[4] == '9' && number[5] <= '1' {
+		return number[:4] + number[5:]
+	}
+	return ""
+}
+
 // toggle adds a prefix to a number of size digits, or removes it from one that has it.
 func toggle(national, prefix string, size int) string {
 	if rest, ok := strings.CutPrefix(national, prefix); ok && len(rest) == size {

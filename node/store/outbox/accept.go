@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
@@ -32,7 +33,7 @@ func (s *Store) Accept(
 		return account.OutboxItem{}, false, err
 	}
 	var item account.OutboxItem
-	room, err := s.Storage.OutboxRoom(ctx, c)
+	room, err := s.Storage.OutboxRoom(ctx, c, r.Addresses)
 	if err == nil {
 		err = s.transact(ctx, func(ctx context.Context) (err error) {
 			item, err = s.insert(ctx, c, &r, message, files, room)
@@ -55,17 +56,19 @@ func (s *Store) Accept(
 }
 
 // AcceptAll adds messages without uploaded files to an account's outbox, and calls record with their items in the same transaction. If one
-// of the keys is taken, it adds nothing and succeeds. Its errors are those of Accept.
+// of the keys is taken, it adds nothing and succeeds. The messages must have one recipient. Its errors are those of Accept.
 func (s *Store) AcceptAll(
 	ctx context.Context, c ownership.Cliente, requests []account.OutboxRequest, record func(context.Context, []account.OutboxItem) error,
 ) (err error) {
+	var chat address.Chat
 	messages := make([][]byte, len(requests))
 	for i := range requests {
+		chat = requests[i].Addresses
 		if messages[i], err = encodeMessage(&requests[i].Message); err != nil {
 			return err
 		}
 	}
-	room, err := s.Storage.OutboxRoom(ctx, c)
+	room, err := s.Storage.OutboxRoom(ctx, c, chat)
 	if err != nil {
 		return err
 	}

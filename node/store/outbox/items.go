@@ -140,9 +140,8 @@ func (s *Store) Contents(ctx context.Context, c ownership.Cliente, ids []string)
 		}
 
 		i := slices.Index(ids, id)
-		if m, err := decodeMessage(data); err == nil {
-			contents[i] = m.Content()
-			contents[i].CallbackData = m.CallbackData
+		if content, err := DecodeContent(data); err == nil {
+			contents[i] = content
 		}
 		if budget -= len(data); budget <= 0 {
 			return contents[:i+1], nil

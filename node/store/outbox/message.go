@@ -54,7 +54,9 @@ func encodeMessage(m *account.Message) ([]byte, error) {
 // DecodeContent returns the content of a value of the column message.
 func DecodeContent(data []byte) (account.Content, error) {
 	m, err := decodeMessage(data)
-	return m.Content(), err
+	content := m.Content()
+	content.CallbackData = m.CallbackData
+	return content, err
 }
 
 func decodeMessage(data []byte) (account.Message, error) {

@@ -6,13 +6,14 @@ import (
 	"math"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
 // StorageLimit limits what an account stores in the whole database.
 type StorageLimit interface {
-	// OutboxRoom returns how many bytes all files of the outbox and one more item may take together, or account.ErrStorageFull.
-	OutboxRoom(ctx context.Context, c ownership.Cliente) (int64, error)
+	// OutboxRoom returns how many bytes all files of the outbox and one more item for chat may take together, or account.ErrStorageFull.
+	OutboxRoom(ctx context.Context, c ownership.Cliente, chat address.Chat) (int64, error)
 	// Add records that n bytes were stored for the account.
 	Add(c ownership.Cliente, n int64)
 }
@@ -42,7 +43,7 @@ func (s *Store) roomFor(q lockedQueue, priority account.Priority, storage int64)
 
 type noStorageLimit struct{}
 
-func (noStorageLimit) OutboxRoom(context.Context, ownership.Cliente) (int64, error) {
+func (noStorageLimit) OutboxRoom(context.Context, ownership.Cliente, address.Chat) (int64, error) {
 	return math.MaxInt64, nil
 }
 

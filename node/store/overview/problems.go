@@ -37,13 +37,24 @@ func (p *Problems) IncompleteGaps(ctx context.Context, among []ownership.Cliente
 	rows, err := p.db.Query(ctx, `SELECT cliente, (SELECT label FROM settings s WHERE s.cliente = g.cliente), linked_at FROM gaps g
 		WHERE state = 'incomplete' AND messages_since > 0 AND linked_at > $1
 		AND device = (SELECT last_device FROM clientes c WHERE c.cliente = g.cliente) AND `+filter+` ORDER BY linked_at`, args...)
-	all, err := dbutil.ConvertRowFn[account.Problem](func(row dbutil.Scannable) (found account.Problem, err error) {
-		var linked int64
-		err = row.Scan(&found.Cliente, &found.Label, &linked)
-		found.Since = database.FromMicros(linked)
-		return found, err
-	}).NewRowIter(rows, err).AsList()
+	all, err := dbutil.NewRowIterWithError(rows, scanProblem, err).AsList()
 	return all, p.db.WrapError(err)
+}
+
+// FullAccounts returns the accounts that were at their storage limit when they were last measured, the longest full first.
+func (p *Problems) FullAccounts(ctx context.Context, among []ownership.Cliente) ([]account.Problem, error) {
+	filter, args := database.AmongAccounts(among)
+	rows, err := p.db.Query(ctx, `SELECT cliente, COALESCE((SELECT label FROM settings s WHERE s.cliente = c.cliente), ''), full_since
+		FROM clientes c WHERE full_since > 0 AND desired <> 'deleted' AND `+filter+` ORDER BY full_since`, args...)
+	all, err := dbutil.NewRowIterWithError(rows, scanProblem, err).AsList()
+	return all, p.db.WrapError(err)
+}
+
+func scanProblem(row dbutil.Scannable) (found account.Problem, err error) {
+	var since int64
+	err = row.Scan(&found.Cliente, &found.Label, &since)
+	found.Since = database.FromMicros(since)
+	return found, err
 }
 
 // ChatLimits returns until when WhatsApp lets accounts start no new chats. It leaves out the accounts without such a limit.

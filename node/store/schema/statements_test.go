@@ -253,6 +253,7 @@ var exemptWrites = map[string]int{
 	"overview.Nodes.Renew":  2,
 	"overview.addCountsSQL": 1,
 	"overview.addTotalsSQL": 1,
+	"usage.markFullSQL":     1,
 
 	// The node that responds records a rejected send, even if the account has no owner.
 	"rejected.putSQL":               1,

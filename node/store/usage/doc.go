@@ -9,5 +9,5 @@
 //
 // tracker.go decides when to measure, and meter.go connects an owner to it. measure.go reads the rows, keep.go decides which ones must
 // stay, and prune.go deletes the others. room.go keeps the outbox and imported history from evicting recent messages. limit.go
-// follows the changes of plans.
+// follows the changes of plans, cursors.go reads how far the webhooks are, and full.go marks a full account and lets it reply.
 package usage

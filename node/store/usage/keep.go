@@ -3,6 +3,7 @@ package usage
 import (
 	"context"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,7 +15,8 @@ import (
 
 // needed describes the events and files that an account's webhooks and outbox still need.
 type needed struct {
-	delivered  int64           // every webhook has passed this sequence number
+	last       int64 // the end of the log when the measurement began
+	readers    []reader
 	sequences  map[int64]bool  // events that have a delivery, or whose file an outbox item sends
 	messages   map[string]bool // IDs of the messages and uploads that outbox items refer to
 	firstEvent int64           // the lowest sequence number that keepEvent has kept
@@ -22,6 +24,19 @@ type needed struct {
 
 func (n *needed) init() {
 	n.sequences, n.messages, n.firstEvent = make(map[int64]bool), make(map[string]bool), math.MaxInt64
+}
+
+// reader is a webhook that hasn't reached the end of the log.
+type reader struct {
+	webhook *account.Webhook
+	cursor  int64
+}
+
+// isUnread reports whether a webhook has yet to read an event. A damaged webhook may read any type.
+func (n *needed) isUnread(sequence int64, name string) bool {
+	return sequence > n.last || slices.ContainsFunc(n.readers, func(r reader) bool {
+		return sequence > r.cursor && (r.webhook.Damaged || r.webhook.Reads(name))
+	})
 }
 
 // addItem records what an unfinished outbox item needs. messageID is set once its send is reserved.
@@ -39,7 +54,7 @@ func (n *needed) addItem(messageID string, message []byte) {
 
 // keepEvent reports whether an event must stay. Call it in the order of the log.
 func (n *needed) keepEvent(sequence int64, name, identity string) bool {
-	if sequence > n.delivered || n.sequences[sequence] || n.messages[messageID(identity)] {
+	if n.isUnread(sequence, name) || n.sequences[sequence] || n.messages[messageID(identity)] {
 		n.firstEvent = min(n.firstEvent, sequence)
 		return true
 	}

@@ -60,6 +60,8 @@ type measurement struct {
 	limit   int64  // 0 means unlimited
 	needed  needed
 
+	isMarkedFull bool // see markFull
+
 	used          int64
 	kept          int64 // the part of used that is needed for delivering events and sending outbox items
 	items         int64 // the part of kept that outbox items take, without their files
@@ -71,7 +73,8 @@ type measurement struct {
 func (m *measurement) measure(ctx context.Context) error {
 	// The cursors are read before the deliveries, because they are written after them.
 	for _, part := range []func(context.Context) error{
-		m.readSummary, m.measureDeliveries, m.measureItems, m.measureFailedItems, m.measureEvents, m.measureFiles, m.measureDevice,
+		m.readSummary, m.readCursors, m.measureDeliveries, m.measureItems, m.measureFailedItems, m.measureEvents,
+		m.measureFiles, m.measureDevice,
 	} {
 		if err := part(ctx); err != nil {
 			return err
@@ -89,7 +92,7 @@ func (m *measurement) add(size int64, isKept bool) {
 func (m *measurement) readSummary(ctx context.Context) error {
 	var uploads, planLimit int64
 	err := m.tracker.inTurn(ctx, func(ctx context.Context) error {
-		return m.tracker.db.QueryRow(ctx, summarySQL, m.cliente).Scan(&m.device, &m.needed.delivered, &uploads, &planLimit)
+		return m.tracker.db.QueryRow(ctx, summarySQL, m.cliente).Scan(&m.device, &m.needed.last, &uploads, &planLimit, &m.isMarkedFull)
 	})
 	if errors.Is(err, sql.ErrNoRows) {
 		return errNoAccount

@@ -8,7 +8,7 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// Meter counts what an account's owner writes, and lets the Tracker prune under the owner's fence. It runs no statement itself.
+// Meter counts what an account's owner writes, and lets the Tracker prune under the owner's fence.
 type Meter struct {
 	tracker     *Tracker
 	cliente     ownership.Cliente

@@ -1,22 +1,27 @@
 package usage
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 	"session-manager/node/ownership"
 )
 
 // OutboxRoom returns how many bytes the files of an account's outbox and one more item may take together, or account.ErrStorageFull. It
-// serves any node. The outbox gets half of the limit: it is never pruned, so it would otherwise evict all messages.
-func (t *Tracker) OutboxRoom(ctx context.Context, c ownership.Cliente) (int64, error) {
+// serves any node. The outbox gets half of the limit: it is never pruned, so it would otherwise evict all messages. chat is the item's
+// recipient; see Meter.AwaitsReply.
+func (t *Tracker) OutboxRoom(ctx context.Context, c ownership.Cliente, chat address.Chat) (int64, error) {
 	if err := t.refreshLimit(ctx, c); err != nil {
 		return 0, err
 	}
-	if err := t.check(ctx, c, true); err != nil {
-		return 0, err
+	if full := t.check(ctx, c, true); full != nil {
+		if isReply, err := t.awaitsReply(ctx, c, chat); !isReply {
+			return 0, cmp.Or(err, full)
+		}
 	}
 
 	t.mu.Lock()

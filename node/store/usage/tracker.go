@@ -42,6 +42,7 @@ const (
 // Tracker knows the usage of the accounts that this node owns or is asked about. It is safe for concurrent use.
 type Tracker struct {
 	db           *database.Client
+	webhooks     Webhooks
 	defaultLimit int64         // bytes per account whose plan has no limit; 0 means unlimited
 	slot         chan struct{} // capacity 1; held for each statement, so that accounts take turns and together use one connection
 
@@ -74,16 +75,16 @@ type entry struct {
 
 // NewTracker returns a Tracker that limits each account to limit bytes, unless its plan has another limit. 0 means unlimited. The caller
 // must call Close.
-func NewTracker(db *database.Client, limit int64, metrics prometheus.Registerer) *Tracker {
+func NewTracker(db *database.Client, webhooks Webhooks, limit int64, metrics prometheus.Registerer) *Tracker {
 	t := &Tracker{
-		db: db, defaultLimit: limit, slot: make(chan struct{}, 1), accounts: make(map[ownership.Cliente]*entry),
+		db: db, webhooks: webhooks, defaultLimit: limit, slot: make(chan struct{}, 1), accounts: make(map[ownership.Cliente]*entry),
 		pruned: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "session_manager_account_storage_pruned_bytes_total",
 			Help: "Bytes of events, sent messages and file references that were deleted early because of --account-storage.",
 		}),
 		rejected: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "session_manager_account_storage_full_total",
-			Help: "Sends and new outbox items that found their account full (--account-storage). All but retries are rejected.",
+			Help: "Sends and new outbox items that found their account full (--account-storage). Retries and replies still pass.",
 		}),
 	}
 	metrics.MustRegister(t.pruned, t.rejected)
@@ -266,15 +267,17 @@ func (t *Tracker) update(c ownership.Cliente, e *entry, owner *Meter, added int6
 	if usage.Full && !wasFull {
 		t.db.Logger.Warn("account is at its storage limit; rejecting its sends", "cliente", c, "bytes", m.kept, "limit", m.limit)
 	}
+
+	markErr := m.markFull(t.ctx, usage.Full) // a failure must not prevent pruning
 	if owner == nil || m.limit == 0 || m.used <= m.limit {
-		return nil
+		return markErr
 	}
 	freed, err := m.prune(t.ctx, owner.guard, m.used-m.limit+m.limit/steps)
 	t.pruned.Add(float64(freed))
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	e.usage.Used = max(e.usage.Used-freed, 0)
-	return err
+	return errors.Join(markErr, err)
 }
 
 // inTurn runs one statement when it is the account's turn.

@@ -12,8 +12,8 @@ import (
 	"session-manager/router/api"
 )
 
-// Prepare completes a request with what the store knows about its recipient, whom the caller has named by jids. It sets Chat, IsReply and
-// the author of a quoted message, so the request's hash must have been computed already. It returns all addresses of the recipient.
+// Prepare completes a request with what the store knows about its recipient, whom the caller has named by jids. It sets Chat, Addresses,
+// IsReply and the author of a quoted message, so the request's hash must have been computed already. It returns the addresses.
 func (s Stores) Prepare(
 	ctx context.Context, base *api.Handler, c ownership.Cliente, r *account.OutboxRequest, jids address.Chat,
 ) (_ address.Chat, err error) {
@@ -27,6 +27,7 @@ func (s Stores) Prepare(
 	}
 
 	r.Chat = jids.OutboxKey()
+	r.Addresses = jids
 	return jids, addQuotedAuthor(ctx, base, c, jids, r.Message.ReplyTo)
 }
 

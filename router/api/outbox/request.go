@@ -25,7 +25,7 @@ import (
 // ownFields are the fields that POST /outbox adds to the body of POST /send.
 var ownFields = []string{"send_at", "expires_at", "tag"}
 
-// parseRequest parses the body of POST /outbox, and sets all of r except Chat and IsReply. ignored names the fields that have no effect.
+// parseRequest parses the body of POST /outbox, and sets what Prepare doesn't set in r. ignored names the fields that have no effect.
 // A response with a nonzero status rejects the request.
 func parseRequest(req *call.Request) (r account.OutboxRequest, ignored []string, rejected call.Response) {
 	in, err := jsonbody.Object(req.Body)

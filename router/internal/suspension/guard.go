@@ -87,6 +87,9 @@ func (g *Guard) Serve(ctx context.Context, req *call.Request) call.Response {
 	}
 
 	v := verdictOf(req)
+	if v == allow && req.Action.Flags&call.Contract != 0 && g.isListed(req.Cliente) && g.confirm(ctx, req.Cliente) {
+		return withCause(g.Next(req))
+	}
 	if v == allow || !g.confirm(ctx, req.Cliente) {
 		return g.Next(req)
 	}
@@ -98,6 +101,15 @@ func (g *Guard) Serve(ctx context.Context, req *call.Request) call.Response {
 		}
 	}
 	return req.Reject(codes.AccountSuspended)
+}
+
+// withCause names the suspension in a response whose body the contract fixes, and which may say that the account can send.
+func withCause(resp call.Response) call.Response {
+	if resp.Reason != "" {
+		resp.Reason += "; "
+	}
+	resp.Reason += codes.AccountSuspended.Name + ": " + codes.AccountSuspended.Text
+	return resp
 }
 
 // confirm asks the store whether an account is suspended, so that one that was resumed works immediately.

@@ -93,8 +93,8 @@ type app struct {
 	usage          *usage.Tracker
 	overviews      overviewCache
 
-	lostItemKeys   liveness.Reason // see watchLostKeys
-	lostBridgeKeys liveness.Reason
+	lostItemKeys   accountSet // see watchLostKeys
+	lostBridgeKeys accountSet
 
 	retentionPolicy *retention.Policy
 

@@ -72,7 +72,7 @@ func (a *app) seeds() []string {
 
 // buildUsage builds the tracker of the accounts' storage, and applies its limit to new outbox items.
 func (a *app) buildUsage() {
-	a.usage = usage.NewTracker(a.store.DB, a.opts.AccountStorage, a.registry)
+	a.usage = usage.NewTracker(a.store.DB, a.store.Webhooks, a.opts.AccountStorage, a.registry)
 	a.store.Outbox.Storage = a.usage
 }
 

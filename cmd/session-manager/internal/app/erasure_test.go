@@ -30,7 +30,7 @@ func TestReusedIDDoesNotShowTheUsageOfTheDeletedAccount(t *testing.T) {
 		must(err)
 		return token
 	}
-	a := &app{store: f.store, engine: f.engine, usage: usage.NewTracker(f.store.DB, 0, prometheus.NewRegistry())}
+	a := &app{store: f.store, engine: f.engine, usage: usage.NewTracker(f.store.DB, f.store.Webhooks, 0, prometheus.NewRegistry())}
 	defer a.usage.Close()
 
 	const rows = 5000 // a measurement of that many is reused for longer than the test waits

@@ -90,8 +90,7 @@ func (a *app) troubles() []string {
 		{"database", a.health.state.Get()}, {"acquiring accounts", a.keeper.RecentFailure()},
 		{"etcd", a.leaser.RenewalError()}, {"acquiring accounts", a.leaser.Barred()},
 		{"this node", a.reason.Get()}, {"WhatsApp", a.health.versionError()}, {"restore", a.identity.suspension()},
-		{"master key", a.masterKeyError()}, {"outbox", a.lostItemKeys.Get()}, {"Chatwoot", a.lostBridgeKeys.Get()},
-		{"capacity", a.waitingForRoom()},
+		{"master key", a.masterKeyError()}, {"capacity", a.waitingForRoom()},
 	} {
 		if t.err != nil {
 			all = append(all, t.what+": "+t.err.Error())

@@ -77,7 +77,7 @@ func newFixture(t *testing.T, o emulator.Options, url string) *fixture {
 
 // unlimitedStore returns the store of a session on a node without --account-storage.
 func unlimitedStore(s *store.Store, hold *ownership.Hold) session.Store {
-	meter := usage.NewTracker(s.DB, 0, prometheus.NewRegistry()).Own(hold.Cliente(), func() {})
+	meter := usage.NewTracker(s.DB, s.Webhooks, 0, prometheus.NewRegistry()).Own(hold.Cliente(), func() {})
 	stored := s.Account(hold, meter)
 	meter.Attach(stored.Guard)
 	return sessionStore(s, stored, meter)

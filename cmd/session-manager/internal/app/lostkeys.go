@@ -4,10 +4,13 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
+	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/node/store/seal"
+	"session-manager/router/api"
 )
 
 // Each check for lost keys reads all queued items and all webhooks, so a large database is checked less often.
@@ -33,17 +36,17 @@ func (a *app) masterKeyError() error {
 	return nil
 }
 
-// watchLostKeys looks for work whose API key is gone, until ctx is done. /cluster shows the last result, because it must respond without
-// the store.
+// watchLostKeys looks for work whose API key is gone, until ctx is done. The overview shows the last result. It is no trouble of the
+// node, because keys are revoked on purpose, and a lasting alarm would mask others.
 func (a *app) watchLostKeys(ctx context.Context) {
 	for ctx.Err() == nil {
 		start := time.Now()
 		round, cancel := context.WithTimeout(ctx, lostKeyInterval)
 		if accounts, err := a.outboxesWithLostKey(round); err == nil {
-			a.lostItemKeys.Set(accountsError("queued items will fail, because the API key that created them is gone", accounts))
+			a.lostItemKeys.set(accounts)
 		}
 		if accounts, err := a.bridgesWithLostKey(round); err == nil {
-			a.lostBridgeKeys.Set(accountsError("agents can't send, because the API key that set up the bridge is gone", accounts))
+			a.lostBridgeKeys.set(accounts)
 		}
 
 		cancel()
@@ -89,16 +92,21 @@ func (a *app) bridgesWithLostKey(ctx context.Context) (accounts []ownership.Clie
 	return accounts, nil
 }
 
-// accountsError returns a problem with the first few accounts that have it, or nil if there are none.
-func accountsError(problem string, accounts []ownership.Cliente) error {
-	const maxListed = 10
+// accountSet holds the accounts that a background check has found. It is safe for concurrent use.
+type accountSet struct {
+	sorted atomic.Pointer[[]ownership.Cliente]
+}
 
+func (s *accountSet) set(accounts []ownership.Cliente) {
 	slices.Sort(accounts)
-	switch accounts = slices.Compact(accounts); {
-	case len(accounts) == 0:
-		return nil
-	case len(accounts) > maxListed:
-		return fmt.Errorf("%s; accounts: %d and %d more", problem, accounts[:maxListed], len(accounts)-maxListed)
+	s.sorted.Store(&accounts)
+}
+
+// addTo lists an account among the problems if it is in the set.
+func (s *accountSet) addTo(problems *account.Sample[account.Problem], a *api.Account) {
+	if all := s.sorted.Load(); all != nil {
+		if _, found := slices.BinarySearch(*all, a.Cliente); found {
+			problems.Add(account.Problem{Cliente: int64(a.Cliente), Label: a.Label})
+		}
 	}
-	return fmt.Errorf("%s; accounts: %d", problem, accounts)
 }

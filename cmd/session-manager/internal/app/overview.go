@@ -101,9 +101,20 @@ func (a *app) computeOverview(ctx context.Context, among []ownership.Cliente) (o
 	}
 	o.IncompleteGaps.Add(gaps...)
 
+	full, err := a.store.Problems.FullAccounts(ctx, among)
+	if err != nil {
+		return nil, err
+	}
+	o.FullAccounts.Add(full...)
+	for _, p := range o.FullAccounts.Items {
+		a.usage.Recheck(ownership.Cliente(p.Cliente))
+	}
+
 	offline := make(map[int64]bool)
 	err = a.accounts().each(ctx, among, func(info *api.Account) {
 		addToOverview(o, info, limits[info.Cliente])
+		a.lostItemKeys.addTo(&o.OutboxesWithoutKey, info)
+		a.lostBridgeKeys.addTo(&o.BridgesWithoutKey, info)
 		if info.State != account.Ready {
 			offline[int64(info.Cliente)] = true
 		}

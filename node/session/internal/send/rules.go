@@ -120,7 +120,25 @@ func (p *pipeline) checkStorage(ctx context.Context) error {
 	if err := p.recall(ctx); err != nil || p.earlier != NotSent {
 		return err
 	}
+	if isReply, err := p.recipient.awaitsReply(ctx); err != nil || isReply {
+		return err
+	}
 	return full
+}
+
+// awaitsReply reports whether a full account may still send to the person or group.
+func (r *Recipient) awaitsReply(ctx context.Context) (_ bool, err error) {
+	if r == nil {
+		return false, nil
+	}
+
+	addresses := []types.JID{r.person}
+	if r.person.Server != types.GroupServer {
+		if addresses, err = r.sender.recipients.Addresses(ctx, r.person); err != nil {
+			return false, err
+		}
+	}
+	return r.sender.storage.AwaitsReply(ctx, addr.Strings(addresses))
 }
 
 // isRuleError reports whether the opt-out list, a limit on new chats, the storage limit or a paused bot has rejected a message.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
 )
 
 // Store records the outcome of sends, and reads the earlier ones.
@@ -70,4 +71,6 @@ type FailureReporter interface {
 type StorageLimit interface {
 	// CheckStorage returns ErrStorageFull if the account may send no new messages.
 	CheckStorage(ctx context.Context) error
+	// AwaitsReply reports whether a full account may still send to a chat.
+	AwaitsReply(ctx context.Context, chat address.Chat) (bool, error)
 }

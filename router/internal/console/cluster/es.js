@@ -49,8 +49,6 @@ export default {
   "Nodes": "Nodos",
   "Nodes that join, fail or are drained will appear here.": "Aquí aparecerán los nodos que se unan, fallen o se vacíen.",
   "Nodes: {nodes}. Running accounts: {accounts}.": "Nodos: {nodes}. Cuentas activas: {accounts}.",
-  "Put the key back, or cancel the items and queue them again with a valid key.":
-    "Repón la clave, o cancela los mensajes y vuelve a ponerlos en cola con una clave válida.",
   "Put the key file back from your copy before the node stops.":
     "Repón el archivo de claves desde tu copia antes de que el nodo se detenga.",
   "Raise the limit or add nodes.": "Aumenta el límite o agrega nodos.",
@@ -64,7 +62,6 @@ export default {
     "Las solicitudes de cuentas nuevas reciben un 503 de inmediato. El nodo reintenta al menos cada 5 s.",
   "Resting": "En pausa",
   "Return to service": "Poner en servicio",
-  "Save the bridge again with a valid key.": "Vuelve a guardar el puente con una clave válida.",
   "Share of accounts on {node}": "Proporción de cuentas en {node}",
   "State": "Estado",
   "The cluster can lose any one machine.": "El clúster tolera la pérdida de cualquiera de sus servidores.",

@@ -15,8 +15,6 @@ const advice = {
 const troubles = [
   [/^backup/, t("Read the backup container's log, and check the bucket and the volume's free space.")],
   [/^master key/, t("Put the key file back from your copy before the node stops.")],
-  [/^outbox/, t("Put the key back, or cancel the items and queue them again with a valid key.")],
-  [/^Chatwoot/, t("Save the bridge again with a valid key.")],
   [/new-generation/,
     t("Check --etcd and --store first. If the database was restored, accept the backup. Otherwise start a new generation.")],
   [/old copy/, t("A backup was restored, or --store points to a former primary. Correct --store, or accept the backup.")],

@@ -61,6 +61,8 @@ export default {
   "Someone is waiting for a person": "Alguien espera a una persona",
   "Start this account to send and receive messages.": "Inicia esta cuenta para enviar y recibir mensajes.",
   "Stopped": "Detenida",
+  "Queued messages have lost their API key": "Hay mensajes en cola que perdieron su clave de API",
+  "The Chatwoot bridge has lost its API key": "El puente de Chatwoot perdió su clave de API",
   "Storage is full": "El almacenamiento está lleno",
   "The API key doesn't allow this message.": "La clave de API no permite este mensaje.",
   "The API key that added the message was revoked.": "Se revocó la clave de API que agregó el mensaje.",

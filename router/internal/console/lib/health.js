@@ -15,11 +15,16 @@ import {t} from "./i18n.js";
 const failingWebhooks = n =>
   ({tab: "webhooks", text: n === 1 ? t("1 webhook is failing") : t("{n} webhooks are failing", {n: formatCount(n)})});
 
+const fullStorage = () => ({tab: "connection", text: t("Storage is full")});
+
 /** Each function describes an account's items of one kind. @type {Record<string, (items: any[], a: Account) => Problem | Problem[]>} */
 const descriptions = {
   restricted_accounts: (_, a) => ({tab: "connection", text: a.state === "READY" ? t("WhatsApp blocks new chats") : ""}),
   offline_phones: () => ({tab: "connection", text: t("The phone seems to be offline")}),
   incomplete_gaps: () => ({tab: "connection", text: t("Messages may be missing")}),
+  full_accounts: fullStorage,
+  outboxes_without_key: () => ({tab: "outbox", text: t("Queued messages have lost their API key")}),
+  bridges_without_key: () => ({tab: "webhooks", text: t("The Chatwoot bridge has lost its API key")}),
   failing_webhooks: items => failingWebhooks(items.length),
   missed_events: () => ({tab: "webhooks", text: t("A webhook has missed events")}),
   stuck_outboxes: () => ({tab: "outbox", text: t("The outbox is stuck")}),
@@ -54,7 +59,7 @@ export function problemFinder(attention = {}) {
 export function problemsInDetail(account, attention) {
   const problems = problemFinder(attention)(account);
   if (!attention?.failing_webhooks && account.webhooks?.disabled) problems.push(failingWebhooks(account.webhooks.disabled));
-  if (account.storage?.full) problems.push({tab: "connection", text: t("Storage is full")});
+  if (account.storage?.full && !problems.some(p => p.text === fullStorage().text)) problems.push(fullStorage());
   return problems;
 }
 

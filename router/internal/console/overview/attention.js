@@ -117,6 +117,17 @@ function groupsOf(a, cluster) {
     {icon: "pause", tone: "warn", action: t("View plan"),
       ...ofAccounts(a.suspended_accounts ?? {total: 0, items: []}, "plan", account =>
         [t("{account} is suspended", {account}), t("It receives messages, but sends none.")])},
+    {icon: "alert", tone: "warn", action: t("View webhooks"),
+      ...ofAccounts(a.full_accounts ?? {total: 0, items: []}, "webhooks", account =>
+        [t("The storage of {account} is full", {account}), t("It sends only replies until its webhooks catch up.")])},
+    {icon: "webhook", tone: "warn", action: t("View webhooks"),
+      ...ofAccounts(a.bridges_without_key ?? {total: 0, items: []}, "webhooks", account =>
+        [t("The Chatwoot bridge of {account} has lost its API key", {account}), t("Save the bridge again with a valid key.")])},
+    {icon: "clock", tone: "warn", action: t("View outbox"),
+      ...ofAccounts(a.outboxes_without_key ?? {total: 0, items: []}, "outbox", account => [
+        t("Queued messages of {account} have lost their API key", {account}),
+        t("Put the key back, or cancel the items and queue them again with a valid key."),
+      ])},
     {icon: "webhook", tone: "warn", action: t("View webhooks"), total: webhooks.total, entries: webhooks.items.map(ofWebhook)},
     {icon: "webhook", tone: "warn", action: t("View webhooks"), total: missed.total, entries: missed.items.map(ofMissedEvents)},
     {icon: "clock", tone: "warn", action: t("View outbox"), ...ofAccounts(a.stuck_outboxes, "outbox", (account, p) =>

@@ -70,6 +70,13 @@ export default {
   "{account} is offline": "{account} está sin conexión",
   "{account} is suspended": "{account} está suspendida",
   "It receives messages, but sends none.": "Recibe mensajes, pero no envía ninguno.",
+  "Put the key back, or cancel the items and queue them again with a valid key.":
+    "Repón la clave, o cancela los mensajes y vuelve a ponerlos en cola con una clave válida.",
+  "Save the bridge again with a valid key.": "Vuelve a guardar el puente con una clave válida.",
+  "Queued messages of {account} have lost their API key": "Hay mensajes en cola de {account} que perdieron su clave de API",
+  "The Chatwoot bridge of {account} has lost its API key": "El puente de Chatwoot de {account} perdió su clave de API",
+  "The storage of {account} is full": "El almacenamiento de {account} está lleno",
+  "It sends only replies until its webhooks catch up.": "Solo envía respuestas hasta que sus webhooks se pongan al día.",
   "View plan": "Ver plan",
   "{account} may have missed messages": "Puede que a {account} le falten mensajes",
   "{account} was unlinked": "Se desvinculó {account}",
