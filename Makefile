@@ -130,7 +130,7 @@ check-typescript:
 
 # Checks the Python programs that have type annotations with ruff and mypy.
 TYPED_PYTHON := router/docs/bot/bot.py router/docs/bot/test_bot.py bench/interop/openapi/spellings.py bench/interop/mcp/python/oauth.py \
-                router/clients/session_manager.py bench/endtoend/testdata/clients/driver.py
+                router/clients/session_manager.py bench/endtoend/testdata/clients/driver.py router/docs/bot/fastapi_app.py
 check-python:
 	deploy/install.sh python
 	python3 -m venv $(BIN)/python-lint

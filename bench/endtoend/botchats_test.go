@@ -182,8 +182,8 @@ var botTranscripts = map[string]func(c *botChat){
 	},
 
 	"the customer asks for a person": func(c *botChat) {
-		c.writes("A human, please")
-		c.modelIsTold("A human, please").andReplies("<think>I should hand over.</think>\nOne moment. **[PERSON]**")
+		c.writes("The owner, please")
+		c.modelIsTold("The owner, please").andReplies("<think>I should hand over.</think>\nOne moment. **[PERSON]**")
 		c.waitBody(c.c, "/chats?needs_person=true", `"needs_person_since":"2`)
 		c.writes("Hello?")
 		c.phoneShows("One moment.")

@@ -83,18 +83,18 @@ func (d clientDriver) start(t *testing.T, calls ...clientCall) (wait func() []cl
 		t.Fatal(err)
 	}
 
-	var output bytes.Buffer
+	var output, log bytes.Buffer
 	command := exec.CommandContext(testCtx(t), d[0], d[1:]...)
 	command.Stdin = bytes.NewReader(input)
 	command.Stdout = &output
-	command.Stderr = &output
+	command.Stderr = &log
 	if err := command.Start(); err != nil {
 		t.Fatal(err)
 	}
 
 	return func() (results []clientResult) {
 		if err := command.Wait(); err != nil || json.Unmarshal(output.Bytes(), &results) != nil || len(results) != len(calls) {
-			t.Fatalf("%v: %s", err, &output)
+			t.Fatalf("%v: %s%s", err, &output, &log)
 		}
 		return results
 	}

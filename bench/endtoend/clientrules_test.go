@@ -20,7 +20,32 @@ func TestClientRules(t *testing.T) {
 		t.Run("retries only what is safe", driver.checkRetries)
 		t.Run("tells a refused connection from a timeout", driver.checkNetworkErrors)
 		t.Run("verifies webhooks", driver.checkVerification)
+		t.Run("downloads only from its own URL", driver.checkDownloads)
 	})
+
+	t.Run("Python with asyncio", func(t *testing.T) {
+		t.Parallel()
+		driver := clientDriver(append(pythonWithClient(t, "testdata/clients/driver.py"), "--async"))
+		driver.checkRetries(t)
+		driver.checkNetworkErrors(t)
+		driver.checkDownloads(t)
+	})
+}
+
+func (d clientDriver) checkDownloads(t *testing.T) {
+	const path = "/messages/A/media?sender=1%40lid"
+	internal := serveHandler(t, func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.RequestURI) })
+	public := serveHandler(t, func(_ http.ResponseWriter, r *http.Request) { t.Errorf("another host got a request for %s", r.URL) })
+
+	var calls []clientCall
+	for _, base := range []string{public, public + "/messages/wa", internal + "/in/wa"} {
+		calls = append(calls, clientCall{Route: "download " + base + path, URL: internal + "/in", APIKey: "secret"})
+	}
+	for i, got := range d.run(t, calls...) {
+		if want := fmt.Sprintf("%x", "/in"+path); got.String() != want {
+			t.Errorf("%s: got %s, want %s", calls[i].Route, got, want)
+		}
+	}
 }
 
 func (d clientDriver) checkRetries(t *testing.T) {

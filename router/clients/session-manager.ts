@@ -1,21 +1,24 @@
 // A client for session-manager, for Node.js 20 or later. Your node has its guide at /manual/clients. License: Apache-2.0.
+/// <reference types="node" />
 import { createHmac, randomUUID, timingSafeEqual } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 
 export type Fields = Record<string, unknown>
 export type Sent = Fields & { message_id: string }
 export type WebhookEvent = { id: string; event: string; timestamp: string; cliente_id: number; payload: Fields }
-export type RequestOptions = { idempotencyKey?: string }
+export type RequestOptions = { idempotencyKey?: string | undefined }
 export type ClientOptions = {
-  account?: number | string
-  key?: string
+  account?: number | string | undefined
+  key?: string | undefined
   /** How long to retry after the first failure. The default is 60. */
-  retrySeconds?: number
+  retrySeconds?: number | undefined
   /** The timeout of one attempt. */
-  timeoutSeconds?: number
-  headers?: Record<string, string>
+  timeoutSeconds?: number | undefined
+  headers?: Record<string, string> | undefined
   /** Runs before each retry, and can throw to stop. */
-  beforeRetry?: (error: GatewayError) => unknown
+  beforeRetry?: ((error: GatewayError) => unknown) | undefined
+  /** Gets a line about each retry. The default is console.warn. */
+  log?: ((line: string) => void) | undefined
 }
 type Reply = { status: number; headers: Headers; content: Buffer }
 
@@ -62,8 +65,8 @@ export class GatewayError extends Error {
   }
 }
 
-/** Calls the API, and retries what is safe. */
-export class Client {
+/** Calls the API, and retries what is safe. With `new Client<OutgoingMessage>(…)`, the compiler checks what you send. */
+export class Client<Message extends object = object> {
   readonly #url: string
   readonly #options: ClientOptions
 
@@ -74,7 +77,7 @@ export class Client {
   }
 
   /** Sends a message with POST /send, and resolves once WhatsApp has accepted it. */
-  send(message: object, options: RequestOptions = {}): Promise<Sent> {
+  send(message: Message, options: RequestOptions = {}): Promise<Sent> {
     return this.#call('POST', '/send', message, options, readSent)
   }
 
@@ -85,6 +88,8 @@ export class Client {
 
   /** Returns a file, given a message's media.url or another path. */
   download(path: string): Promise<Buffer> {
+    // media.url starts with the node's --public-url, but the API key must go only to the client's own URL.
+    path = path.replace(/^https?:\/\/[^?]*(?=\/messages\/[^/?]+\/media(\?|$))/i, '')
     return this.#call('GET', path.startsWith(this.#url) ? path.slice(this.#url.length) : path, undefined, {}, readFile)
   }
 
@@ -92,7 +97,7 @@ export class Client {
     path = path.replace(/^\/?/, '/').replaceAll('#', '%23')
     const key = method === 'GET' ? undefined : options.idempotencyKey || randomUUID()
     const hasFile = read === readFile || (body && ('file' in body || 'items' in body))
-    const { retrySeconds = 60, timeoutSeconds = hasFile ? fileTimeout : timeout, beforeRetry } = this.#options
+    const { retrySeconds = 60, timeoutSeconds = hasFile ? fileTimeout : timeout, beforeRetry, log = console.warn } = this.#options
 
     const json = body ? JSON.stringify(body, rejectBytes) : null
     // Following a redirect would give the API key to another server.
@@ -117,6 +122,7 @@ export class Client {
         const isSafe = !outcomeUnknown || isRepeatable(method, path)
         if (!error.temporary || !isSafe || performance.now() + pause > deadline) throw error
 
+        log(`session-manager: retrying in ${(pause / 1000).toFixed(1)} s after ${error.code} at ${error.url}: ${error.message}`)
         await sleep(pause)
         await beforeRetry?.(error)
       }
@@ -247,3 +253,76 @@ function failure({ status, headers, content }: Reply): GatewayError {
   error.retryAfter = /^\d+$/.test(after) ? Number(after) : Math.max(0, (Date.parse(after) - Date.now()) / 1000) || 0
   return error
 }
+
+/** The body of POST /send. Your node describes the fields of this and the following types at /docs. */
+export type OutgoingMessage = { to: string | number } & Optional<SendOptions> & (
+  | ({ message: string } & Optional<{ type: 'text'; link_preview: boolean | LinkPreview; choices: Choices }>)
+  | ({ type: FileType; file: FileSource } & Optional<FileLabels & FileOptions>)
+  | ({ type: 'album'; items: AlbumItem[] } & Optional<{ convert: boolean }>)
+  | ({ type: 'location'; latitude: number; longitude: number } & Optional<{ name: string; address: string }>)
+  | { type: 'contact'; contacts: Card[] }
+  | { type: 'poll'; poll: { name: string; options: string[] } & Optional<{ selectable: number; multiple: boolean }> }
+)
+type Optional<T> = { [Name in keyof T]?: T[Name] | null | undefined }
+type SendOptions = {
+  reply_to: string | ({ id: string } & Optional<{ sender: string; text: string }>)
+  mentions: string[] | string
+  typing_ms: number
+  expires_in_seconds: 0 | 86400 | 604800 | 7776000
+  callback_data: string
+  by_person: boolean
+  markdown: boolean
+  unless_bot_paused: boolean
+  default_country: string
+}
+type LinkPreview = Optional<{ url: string; title: string; description: string; image: string | Optional<{ url: string; data: string }> }>
+type Choices = { kind: 'buttons' | 'list'; options: Choice[] } & Optional<{ native: boolean }>
+type Choice = { id: string; title: string } & Optional<{ description: string }>
+type FileType = 'image' | 'video' | 'gif' | 'video_note' | 'document' | 'sticker' | 'audio' | 'voice' | 'auto'
+type FileLabels = { mimetype: string; filename: string }
+type FileOptions = { caption: string; view_once: boolean; convert: boolean; choices: Choices }
+type FileOfMessage = { message_id: string } & Optional<{ chat: string | number; sender: string }>
+type FileSource = ({ url: string } | { data: string } | { media_id: string } | FileOfMessage) & Optional<FileLabels>
+type AlbumItem = { type: 'image' | 'video'; file: FileSource } & Optional<{ caption: string }>
+type Card = ({ name: string; phone: string } & Optional<{ organization: string }>) | ({ vcard: string } & Optional<{ name: string }>)
+
+/** For `verifyWebhook<IncomingEvent>(…)`. Check `event` first, because a webhook can get other events too, such as webhook.test. */
+export type IncomingEvent = Omit<WebhookEvent, 'event' | 'payload'> & (
+  | { event: 'message'; payload: ReceivedMessage }
+  | { event: 'message.burst'; payload: Sender & { text: string; display_text?: string; messages: ReceivedMessage[] } }
+)
+export type ReceivedMessage = Sender & {
+  id: string
+  type: string
+  timestamp: string
+  from_me: boolean
+  offline: boolean
+  text: string | null
+  caption: string | null
+  mentions: string[]
+  reply_to: { id: string; sender: string | null; text: string | null; status?: boolean } | null
+  media: Media | null
+  source?: 'api' | 'phone'
+  origin?: 'phone' | 'person' | 'api' | 'outbox' | 'automatic'
+  location?: { latitude: number; longitude: number; name: string | null; address: string | null }
+  contacts?: { name: string; phone: string | null; vcard: string }[]
+  poll?: { name: string; options: string[]; selectable: number }
+  choice?: { kind: string; id: string; title: string; description: string; message_id: string }
+  buttons?: ({ type: string; title: string } & Some<'id' | 'description' | 'section' | 'url' | 'phone' | 'code', string>)[]
+  form?: { name: string; response_json: string }
+  order?: Price & { id: string; title: string; item_count: number }
+  product?: Price & { id: string; title: string; description?: string; retailer_id?: string; url?: string }
+  payment?: Price
+  event?: { name: string; description?: string; starts_at?: string; ends_at?: string; link?: string; canceled?: boolean }
+  invite?: { chat: string; name: string; code?: string; expires_at?: string }
+  referral?: Some<'ctwa_clid' | 'source_id' | 'source_type' | 'source_url' | 'title' | 'body' | 'thumbnail_url', string>
+  link_preview?: { url: string; title?: string; description?: string }
+} & Some<'display_text' | 'account_phone' | 'bot_paused_until' | 'sent_by' | 'callback_data' | 'reason' | 'album' | 'disappears_at', string>
+  & Some<'history' | 'full_history' | 'missed' | 'auto_reply' | 'broadcast' | 'view_once' | 'forwarded', boolean>
+  & Some<'history_ack' | 'forwarding_score', number>
+type Some<Names extends string, Value> = { [Name in Names]?: Value }
+type Sender = { chat: string; from: string; phone: string | null; lid: string | null; name: string | null; is_group: boolean }
+type Price = { amount?: number; currency?: string }
+type Media = { type?: string; mimetype: string; filename: string | null; size: number; sha256: string; url: string | null }
+  & Some<'seconds' | 'width' | 'height', number>
+  & Some<'animated' | 'video_note' | 'voice' | 'view_once' | 'thumbnail', boolean>

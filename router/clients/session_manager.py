@@ -1,8 +1,11 @@
 """A client for session-manager, for Python 3.11 or later. Your node has its guide at /manual/clients. License: Apache-2.0."""
 
+import asyncio
 import base64
 import hmac
+import inspect
 import json
+import logging
 import random
 import re
 import ssl
@@ -10,6 +13,7 @@ import time
 import uuid
 import warnings
 from collections.abc import Callable, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
 from email.message import Message
 from email.utils import parsedate_to_datetime
@@ -39,6 +43,10 @@ _REPEATABLE_POSTS = [
 _TIMEOUT = 35
 _FILE_TIMEOUT = 330
 
+_log = logging.getLogger("session_manager")
+# AsyncClient has its own threads, because a node that hangs would use up the few that asyncio shares with the application.
+_threads = ThreadPoolExecutor(64, "session_manager")
+
 
 class GatewayError(Exception):
     """A request has failed for good, or a webhook's signature is invalid."""
@@ -60,9 +68,7 @@ class GatewayError(Exception):
         return f"{self.code}{place}: {self.message}{doubt}"
 
 
-class Client:
-    """Calls the API, and retries what is safe for retry_seconds after the first failure. Threads can share a client."""
-
+class _BaseClient:
     def __init__(
         self,
         url: str,
@@ -87,58 +93,102 @@ class Client:
         if key:
             self._headers["X-API-Key"] = key.strip()
 
+    def _file_path(self, url: str) -> str:
+        # media.url starts with the node's --public-url, but the API key must go only to the client's own URL.
+        return re.sub(r"(?i)^https?://[^?]*(?=/messages/[^/?]+/media(\?|$))", "", url).removeprefix(self._url.geturl())
+
+
+class Client(_BaseClient):
+    """Calls the API, and retries what is safe for retry_seconds after the first failure. Threads can share a client."""
+
     def send(self, message: Object, *, idempotency_key: str | None = None) -> Object:
         """Send a message with POST /send, and return once WhatsApp has accepted it."""
-        return self._call("POST", "/send", message, idempotency_key, _read_sent)
+        return self._run(_Call(self, "POST", "/send", message, idempotency_key), _read_sent)
 
     def request(self, method: str, path: str, body: Object | None = None, *, idempotency_key: str | None = None) -> Object:
         """Call any JSON route. The path may have a query. A response without content yields an empty dict."""
-        return self._call(method.upper(), path, body, idempotency_key, _read_object)
+        return self._run(_Call(self, method, path, body, idempotency_key), _read_object)
 
     def download(self, path: str) -> bytes:
         """Return a file, given a message's media.url or another path."""
-        return self._call("GET", path.removeprefix(self._url.geturl()), None, None, lambda _, content: content)
+        return self._run(_Call(self, "GET", self._file_path(path)), lambda _, content: content)
 
-    def _call(self, method: str, path: str, body: Object | None, key: str | None, read: Callable[[HTTPResponse, bytes], _T]) -> _T:
-        path = "/" + path.removeprefix("/")
-        key = None if method == "GET" else key or str(uuid.uuid4())
-        headers = self._headers | ({"Idempotency-Key": key, "Content-Type": "application/json"} if key else {})
-        data = None if body is None else json.dumps(body, ensure_ascii=False, default=_reject_value).encode()
-        timeout = self._timeout_seconds or (_FILE_TIMEOUT if body and ("file" in body or "items" in body) else _TIMEOUT)
-
-        deadline = 0.0
-        backoff = 0.25
-        outcome_unknown = False
+    def _run(self, call: "_Call", read: Callable[[HTTPResponse, bytes], _T]) -> _T:
         while True:
             try:
-                return read(*self._attempt(method, path, data, headers, timeout))
+                return read(*call.attempt())
             except GatewayError as error:
-                # A later rejection says nothing about an earlier attempt.
-                outcome_unknown |= error.outcome_unknown and method != "GET"
-                error.outcome_unknown = outcome_unknown
-                error.idempotency_key = key
-                error.url = self._url.geturl() + path.split("?")[0]
-
-                deadline = deadline or time.monotonic() + self._retry_seconds
-                pause = error.retry_after + backoff * random.uniform(0.5, 1)
-                is_safe = not outcome_unknown or _is_repeatable(method, path)
-                if not error.temporary or not is_safe or time.monotonic() + pause > deadline:
-                    raise
-
-                time.sleep(pause)
-                backoff = min(2 * backoff, 4)
+                time.sleep(call.pause_or_raise(error))
                 self._before_retry(error)
 
-    def _attempt(self, method: str, path: str, data: bytes | None, headers: dict[str, str], timeout: float) -> tuple[HTTPResponse, bytes]:
+
+class AsyncClient(_BaseClient):
+    """A Client for asyncio. Canceling a call stops its retries, but an attempt in flight may still take effect."""
+
+    async def send(self, message: Object, *, idempotency_key: str | None = None) -> Object:
+        return await self._run(_Call(self, "POST", "/send", message, idempotency_key), _read_sent)
+
+    async def request(self, method: str, path: str, body: Object | None = None, *, idempotency_key: str | None = None) -> Object:
+        return await self._run(_Call(self, method, path, body, idempotency_key), _read_object)
+
+    async def download(self, path: str) -> bytes:
+        return await self._run(_Call(self, "GET", self._file_path(path)), lambda _, content: content)
+
+    async def _run(self, call: "_Call", read: Callable[[HTTPResponse, bytes], _T]) -> _T:
+        while True:
+            try:
+                return read(*await asyncio.wrap_future(_threads.submit(call.attempt)))
+            except GatewayError as error:
+                await asyncio.sleep(call.pause_or_raise(error))
+                if inspect.isawaitable(result := self._before_retry(error)):
+                    await result
+
+
+class _Call:
+    """A request, and the state of its retries."""
+
+    def __init__(self, client: _BaseClient, method: str, path: str, body: Object | None = None, key: str | None = None) -> None:
+        self._url = client._url
+        self._method = method.upper()
+        self._path = "/" + path.removeprefix("/")
+        self._key = None if self._method == "GET" else key or str(uuid.uuid4())
+        self._headers = client._headers | ({"Idempotency-Key": self._key, "Content-Type": "application/json"} if self._key else {})
+        self._data = None if body is None else json.dumps(body, ensure_ascii=False, default=_reject_value).encode()
+        self._timeout = client._timeout_seconds or (_FILE_TIMEOUT if body and ("file" in body or "items" in body) else _TIMEOUT)
+
+        self._retry_seconds = client._retry_seconds
+        self._deadline = 0.0
+        self._backoff = 0.25
+        self._outcome_unknown = False
+
+    def pause_or_raise(self, error: GatewayError) -> float:
+        """Return the seconds until the next attempt, or raise the error if there is none."""
+        # A later rejection says nothing about an earlier attempt.
+        self._outcome_unknown |= error.outcome_unknown and self._method != "GET"
+        error.outcome_unknown = self._outcome_unknown
+        error.idempotency_key = self._key
+        error.url = self._url.geturl() + self._path.split("?")[0]
+
+        self._deadline = self._deadline or time.monotonic() + self._retry_seconds
+        pause = error.retry_after + self._backoff * random.uniform(0.5, 1)
+        is_safe = not self._outcome_unknown or _is_repeatable(self._method, self._path)
+        if not error.temporary or not is_safe or time.monotonic() + pause > self._deadline:
+            raise error
+
+        _log.warning("session-manager: retrying in %.1f s after %s at %s: %s", pause, error.code, error.url, error.message)
+        self._backoff = min(2 * self._backoff, 4)
+        return pause
+
+    def attempt(self) -> tuple[HTTPResponse, bytes]:
         # Unlike urllib, http.client follows no redirect, which would give the API key to another server.
         connect = HTTPSConnection if self._url.scheme == "https" else HTTPConnection
         is_connected = False
-        with closing(connect(self._url.netloc, timeout=timeout)) as connection:
+        with closing(connect(self._url.netloc, timeout=self._timeout)) as connection:
             try:
                 connection.connect()
                 is_connected = True
                 with suppress(ConnectionError):  # A server can reject a large body before it has read all of it.
-                    connection.request(method, quote(self._url.path + path, safe="%/?&=+:@,"), data, headers)
+                    connection.request(self._method, quote(self._url.path + self._path, safe="%/?&=+:@,"), self._data, self._headers)
                 response = connection.getresponse()
                 content = response.read()
             except (OSError, HTTPException) as cause:

@@ -26,7 +26,11 @@ Lines in brackets describe what isn't text. You can't see photos or files, so do
 In a group, answer only the last message, which is addressed to you.
 If nothing needs to be said, such as after thanks, write only {SILENCE}.
 If the customer wants a person, or you can't help, say that a colleague will answer, and end with {HANDOVER}."""
-FALLBACK = "A colleague will answer you soon."
+
+# Translate these two: the bot's only fixed reply, and the words that call for a person without asking the model.
+FALLBACK = env.get("BOT_FALLBACK") or "A colleague will answer you soon."
+PERSON_WORDS = env.get("BOT_PERSON_WORDS", "human,real person,to a person,with a person,an agent").split(",")
+
 PATIENCE = int(env.get("BOT_PATIENCE", 120))  # How many seconds a customer waits for a model that is down.
 SECRET = env["BOT_SECRET"]
 
@@ -138,7 +142,7 @@ def compose(account: str, event: Object, messages: list[Object]) -> str:
     started = first_attempt(event["id"])
     age = time.monotonic() - started
     with ThreadPoolExecutor() as pool:
-        work = pool.submit(complete, account, messages)
+        work = pool.submit(complete, account, burst, messages)
         if age < 10 and not wait([work], timeout=1).done:
             show(account, burst, "typing")
             wait([work])
@@ -153,16 +157,22 @@ def compose(account: str, event: Object, messages: list[Object]) -> str:
         return HANDOVER
 
 
-def complete(account: str, messages: list[Object]) -> str:
+def complete(account: str, burst: Object, messages: list[Object]) -> str:
     # Some chat templates require that the turns alternate, and begin with the user's.
     turns = [{"role": "system", "content": f"{PROMPT}\nIt is now {time.strftime('%a %b %d %Y %H:%M %Z')}."}]
     if messages[0]["from_me"]:
         turns.append({"role": "user", "content": "[No earlier messages]"})
 
+    wants_person = False
     for message in messages:
         role = "assistant" if message["from_me"] else "user"
         is_bystander = message["is_group"] and message["from"] != messages[-1]["from"]  # Their voice notes stay on the server.
         text = message["display_text"] if is_bystander else describe(account, message)
+        if role == "assistant" and not message.get("auto_reply"):
+            wants_person = False
+        elif gets_own_reply(message) and message in addressed(burst, messages):
+            wants_person |= asks_for_person(text)
+
         if message["is_group"] and role == "user":
             text = f"[From {message.get('name') or 'a member'}, {message['from'].split('@')[0]}]\n{text}"
         elif message["is_group"]:
@@ -172,7 +182,17 @@ def complete(account: str, messages: list[Object]) -> str:
         else:
             turns.append({"role": role, "content": text})
 
-    return only_answer(model(turns) or "")
+    return HANDOVER if wants_person else only_answer(model(turns) or "")
+
+
+def asks_for_person(text: str) -> bool:
+    """Look for whole words, except in the lines in brackets, which may quote the shop."""
+    written = only_words(re.sub(r"(?m)^\[.*]$", "", text))
+    return any(words and f" {words} " in f" {written} " for words in map(only_words, PERSON_WORDS))
+
+
+def only_words(text: str) -> str:
+    return re.sub(r"[\W_]+", " ", text.lower()).strip()
 
 
 def only_answer(content: str | list[Object]) -> str:

@@ -42,7 +42,11 @@ Lines in brackets describe what isn't text. You can't see photos or files, so do
 In a group, answer only the last message, which is addressed to you.
 If nothing needs to be said, such as after thanks, write only ${silence}.
 If the customer wants a person, or you can't help, say that a colleague will answer, and end with ${handover}.`
-const fallback = 'A colleague will answer you soon.'
+
+// Translate these two: the bot's only fixed reply, and the words that call for a person without asking the model.
+const fallback = env.BOT_FALLBACK || 'A colleague will answer you soon.'
+const personWords = (env.BOT_PERSON_WORDS ?? 'human,real person,to a person,with a person,an agent').split(',')
+
 const patience = Number(env.BOT_PATIENCE ?? 120) // How many seconds a customer waits for a model that is down.
 
 /** The burst is finished without a reply. */
@@ -150,7 +154,7 @@ async function compose(account: number, burst: Burst, eventId: string, messages:
   if (firstAttempts.size > 1000) firstAttempts.delete([...firstAttempts.keys()][0])
 
   const age = Date.now() - started
-  const work = complete(account, messages).catch(error => {
+  const work = complete(account, burst, messages).catch(error => {
     if (error instanceof Unavailable && age < patience * 1000) throw error
     console.error('The model has failed:', error)
     return handover
@@ -164,23 +168,37 @@ async function compose(account: number, burst: Burst, eventId: string, messages:
   return work
 }
 
-async function complete(account: number, messages: Message[]): Promise<string> {
+async function complete(account: number, burst: Burst, messages: Message[]): Promise<string> {
   // Some chat templates require that the turns alternate, and begin with the user's.
   const turns = [{ role: 'system', content: `${prompt}\nIt is now ${new Date()}.` }]
   if (messages[0].from_me) turns.push({ role: 'user', content: '[No earlier messages]' })
 
+  let wantsPerson = false
   for (const message of messages) {
     const role = message.from_me ? 'assistant' : 'user'
     const speaker = message.is_group && role === 'user' ? `[From ${message.name || 'a member'}, ${message.from.split('@')[0]}]\n` : ''
     const isBystander = message.is_group && message.from !== messages[messages.length - 1].from // Their voice notes stay on the server.
     const ownWords = message.is_group && message.from_me && message.text // The model would imitate the line about its quote.
     const content = ownWords || speaker + (isBystander ? message.display_text : await describe(account, message))
+    if (role === 'assistant' && !message.auto_reply) wantsPerson = false
+    else if (getsOwnReply(message) && addressed(burst, messages).includes(message)) wantsPerson ||= asksForPerson(content)
+
     const last = turns[turns.length - 1]
     if (last.role === role) last.content += '\n' + content
     else turns.push({ role, content })
   }
 
-  return onlyAnswer((await model(turns)) ?? '')
+  return wantsPerson ? handover : onlyAnswer((await model(turns)) ?? '')
+}
+
+/** Looks for whole words, except in the lines in brackets, which may quote the shop. */
+function asksForPerson(text: string): boolean {
+  const written = onlyWords(text.replace(/^\[.*]$/gm, ''))
+  return personWords.map(onlyWords).some(words => words && ` ${written} `.includes(` ${words} `))
+}
+
+function onlyWords(text: string): string {
+  return text.toLowerCase().replace(/[^\p{L}\p{N}]+/gu, ' ').trim()
 }
 
 /** Removes a model's reasoning, which may lack either of its tags, and any emphasis around a marker. */

@@ -1,0 +1,1 @@
+../../../../router/clients/session-manager.ts
