@@ -214,7 +214,7 @@ func (o *fakeOutbox) Entries(_ context.Context, _ ownership.Cliente, addresses [
 	return entries, nil
 }
 
-// parseChat mimics address.Parse.
+// parseChat mimics addresstext.Parse.
 func parseChat(text string) (address.Chat, error) {
 	if text = strings.TrimSuffix(text, "@s.whatsapp.net"); strings.Contains(text, "@") {
 		return []string{text}, nil

@@ -10,6 +10,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/address"
+	"session-manager/node/address/addresstext"
 	"session-manager/node/cloudapi"
 	"session-manager/node/ownership"
 )
@@ -18,7 +19,7 @@ import (
 type fakeFinder struct{}
 
 func (fakeFinder) Find(_ context.Context, q account.FindQuery) ([]account.Finding, error) {
-	jids, _ := address.Parse(q.Text) // as the real one does
+	jids, _ := addresstext.Parse(q.Text) // as the real one does
 	chat := cmp.Or(jids.JID(), address.Phone(q.Text))
 	if q.AllowedChats != nil {
 		if allowed, err := q.AllowedChats(51); !slices.Contains(allowed, chat) {

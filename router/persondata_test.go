@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"session-manager/node/address"
+	"session-manager/node/address/addresstext"
 	"session-manager/node/ownership"
 	"session-manager/router/keys"
 )
@@ -32,7 +33,7 @@ func TestPersonDataNeedsTwoScopesAndIsAudited(t *testing.T) {
 	w := newFixture()
 	r := start(t, w, func(c *Config) {
 		c.Keys = set
-		c.Chat = address.Parse
+		c.Chat = addresstext.Parse
 	})
 
 	for name, want := range map[string]int{"read": 403, "control": 403, "both": 200} {

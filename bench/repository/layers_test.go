@@ -25,7 +25,7 @@ var layers = [][]string{
 	{"node/lib/parse", "node/lib/phonenumber"},
 	{"node/lib/certificate", "node/lib/netguard", "node/lib/numberplan", "node/media/cpulimit", "ring/gossip"},
 	{"node/address"},
-	{"node/sendlimit"},
+	{"node/address/addresstext", "node/sendlimit"},
 	{"node/media/cache", "node/media/inspect", "node/media/linkpreview", "node/media/spool", "node/media/transfer"},
 	{"node/media/convert"},
 	{"node/account", "node/importexport"},

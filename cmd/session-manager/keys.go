@@ -9,7 +9,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"session-manager/node/address"
+	"session-manager/node/address/addresstext"
 	"session-manager/node/cloudapi"
 	"session-manager/router/keys"
 )
@@ -87,7 +87,7 @@ func (c *keysCmd) grant() (g keys.Grant, err error) {
 	g.Scopes = keys.TenantScopes
 	if c.Make.Chats != nil {
 		g.Scopes = keys.ChatScopes
-		if g.Chats, err = keys.ParseChats(strings.Split(*c.Make.Chats, ","), address.Parse); err != nil {
+		if g.Chats, err = keys.ParseChats(strings.Split(*c.Make.Chats, ","), addresstext.Parse); err != nil {
 			return g, fmt.Errorf("--chats: %w", err)
 		}
 	}

@@ -30,7 +30,7 @@ func (c Chat) add(jids ...string) Chat {
 	return c
 }
 
-// JID returns the likeliest address, or "" if there is none. After Parse, it is the one that the caller wrote.
+// JID returns the likeliest address, or "" if there is none. After parsing, it is the one that the caller wrote.
 func (c Chat) JID() string {
 	if len(c) == 0 {
 		return ""

@@ -2,21 +2,8 @@ package address
 
 import (
 	"slices"
-	"strings"
 	"testing"
 )
-
-// A chat that is named by a number may be known by its other national form.
-func TestParseChat(t *testing.T) {
-	for text, want := range map[string]string{
-		"+54 9 11 0000-0001": "5491100000001@s.whatsapp.net 541100000001@s.whatsapp.net", "34600000001@c.us": "34600000001@s.whatsapp.net",
-		"5491100000001@lid": "5491100000001@lid", "120363@g.us": "120363@g.us", "Ana": "",
-	} {
-		if got, err := Parse(text); strings.Join(got, " ") != want || (err == nil) != (want != "") {
-			t.Errorf("%s: %s, %v", text, got, err)
-		}
-	}
-}
 
 func TestAddressesOfAChat(t *testing.T) {
 	const mobile, twin, lid, twinLID, group = "5491100000001@s.whatsapp.net", "541100000001@s.whatsapp.net", "1@lid", "2@lid", "3@g.us"

@@ -6,7 +6,8 @@
 //
 // Person is the one type for a person's addresses, and Person.Is decides whether two people are the same.
 //
-// Parse returns the Chat that a caller has named, and InEvent that of an event. Chat.With and Chat.Exact add the addresses that only the
+// addresstext.Parse returns the Chat that a caller has named, and InEvent that of an event.
+// Chat.With and Chat.Exact add the addresses that only the
 // account knows, from the Pairs that the store looks up.
 package address
 

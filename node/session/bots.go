@@ -4,12 +4,12 @@ import (
 	"context"
 
 	"session-manager/node/account"
-	"session-manager/node/address"
+	"session-manager/node/address/addresstext"
 )
 
 var botHandlers = []handler{
 	on(usesSettings, func(ctx context.Context, s *Session, c *account.SetBotPause) error {
-		chat, err := address.Parse(c.Chat)
+		chat, err := addresstext.Parse(c.Chat)
 		if err == nil && !chat.IsGroup() {
 			chat, c.Unresolved, err = s.recipients.Identify(ctx, c.Chat)
 		}
@@ -24,11 +24,11 @@ var botHandlers = []handler{
 		return err
 	}),
 	on(usesSettings, func(ctx context.Context, s *Session, c *account.ReadBotPause) error {
-		if address.IsService(c.Chat) {
+		if addresstext.IsService(c.Chat) {
 			return nil
 		}
 
-		chat, err := address.Parse(c.Chat)
+		chat, err := addresstext.Parse(c.Chat)
 		if err == nil {
 			c.Pause, err = s.botPauses.Get(ctx, chat)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/address"
+	"session-manager/node/address/addresstext"
 	"session-manager/node/codes"
 	"session-manager/node/events/chats"
 	"session-manager/router/call"
@@ -98,7 +99,7 @@ func (h *Handler) chatFilter(req *call.Request) (f chats.Filter, err error) {
 
 // StoredChat is like Chat, for requests that only read. It also accepts the chats with WhatsApp's own services.
 func (h *Handler) StoredChat(text string) (address.Chat, error) {
-	if address.IsService(text) {
+	if addresstext.IsService(text) {
 		return address.Of(text), nil
 	}
 	return h.Chat(text)

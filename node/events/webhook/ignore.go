@@ -6,6 +6,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/address"
+	"session-manager/node/address/addresstext"
 	"session-manager/node/lib/numberform"
 	"session-manager/node/lib/phonenumber"
 )
@@ -19,7 +20,7 @@ type ignoreList struct {
 func parseIgnoreList(entries []string) ignoreList {
 	list := ignoreList{suffixes: entries}
 	for _, entry := range entries {
-		if chat, err := address.Parse(entry); err == nil {
+		if chat, err := addresstext.Parse(entry); err == nil {
 			list.chats = append(list.chats, withUnassigned(chat))
 		}
 	}

@@ -2,6 +2,7 @@ package finder
 
 import (
 	"session-manager/node/address"
+	"session-manager/node/address/addresstext"
 	"session-manager/node/lib/numberplan"
 	"session-manager/node/lib/phonenumber"
 )
@@ -15,7 +16,7 @@ const (
 // readings returns the JIDs that a text may mean in an account whose own number starts with prefix: the address as written, a number of the
 // account's country, and a LID.
 func readings(text, prefix string) []string {
-	written, _ := address.Parse(text) // the text may be an ID
+	written, _ := addresstext.Parse(text) // the text may be an ID
 	jids := []string{written.JID()}
 
 	for length := 1; length <= len(prefix); length++ {

@@ -8,6 +8,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/address"
+	"session-manager/node/address/addresstext"
 	"session-manager/node/codes"
 	"session-manager/router/api"
 	"session-manager/router/call"
@@ -53,7 +54,7 @@ func (h handler) list(ctx context.Context, req *call.Request) call.Response {
 	}
 	var to address.Chat
 	if req.HasArg("to") {
-		if to, err = address.Parse(req.Arg("to")); err != nil {
+		if to, err = addresstext.Parse(req.Arg("to")); err != nil {
 			return req.Reject(codes.InvalidRecipient, err.Error())
 		}
 	}

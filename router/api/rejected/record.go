@@ -11,6 +11,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/address"
+	"session-manager/node/address/addresstext"
 	"session-manager/node/cloudapi"
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
@@ -114,6 +115,6 @@ func recipientOf(req *call.Request) (jid string, isSend bool) {
 	if user, ok := cloudapi.ParseUserID(to); ok {
 		to = user
 	}
-	jids, _ := address.Parse(to)
+	jids, _ := addresstext.Parse(to)
 	return strings.Clone(jids.JID()), req.Action.Flags&call.Cloud == 0 || field("status") != "read"
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"session-manager/node/account"
-	"session-manager/node/address"
+	"session-manager/node/address/addresstext"
 	"session-manager/node/batches"
 	"session-manager/node/outbox"
 	"session-manager/node/ownership"
@@ -17,11 +17,11 @@ import (
 // buildOutbox builds the scheduler that sends the outbox items of this node's accounts, and the reader of their results.
 func (a *app) buildOutbox() {
 	a.outbox = outbox.New(outbox.Config{
-		Store: a.store.Outbox, Describe: api.DescribeSendError, ParseChat: address.Parse, LastDirectSend: a.engine.LastDirectSend,
+		Store: a.store.Outbox, Describe: api.DescribeSendError, ParseChat: addresstext.Parse, LastDirectSend: a.engine.LastDirectSend,
 		IsRevoked: a.isItemKeyRevoked, IsWithdrawn: a.bridge.IsWithdrawn, TenantOf: a.apiKeys.TenantOf, Metrics: a.registry, Log: a.opts.Log,
 	})
 	a.batches = &batches.Reader{
-		Outbox: a.store.Outbox, Log: a.eventSource(), OptOuts: a.store.OptOuts, Settings: a.store.Settings, ParseChat: address.Parse,
+		Outbox: a.store.Outbox, Log: a.eventSource(), OptOuts: a.store.OptOuts, Settings: a.store.Settings, ParseChat: addresstext.Parse,
 		HaveTokens: a.store.Contacts.HaveTokens,
 		LastGap: func(ctx context.Context, c ownership.Cliente) (account.Gap, error) {
 			return device.ReadGap(ctx, a.store.DB, c)

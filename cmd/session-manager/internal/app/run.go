@@ -12,7 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
-	"session-manager/node/address"
+	"session-manager/node/address/addresstext"
 	"session-manager/node/cluster/liveness"
 	"session-manager/node/media/spool"
 	"session-manager/node/ownership"
@@ -125,7 +125,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		OAuthCallbacks:   o.OAuthCallbacks,
 		Emulator:         o.ConsoleEmulator,
 		DefaultCliente:   o.DefaultCliente,
-		MaxReconnections: session.MaxReconnections, Person: session.ParsePerson, Chat: address.Parse,
+		MaxReconnections: session.MaxReconnections, Person: session.ParsePerson, Chat: addresstext.Parse,
 	})
 	if err != nil {
 		return err

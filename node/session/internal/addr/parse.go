@@ -8,19 +8,20 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/address"
+	"session-manager/node/address/addresstext"
 	"session-manager/node/lib/numberform"
 )
 
-// ParseRecipient is like address.Parse, but returns only the JID that the caller wrote.
+// ParseRecipient is like addresstext.Parse, but returns only the JID that the caller wrote.
 func ParseRecipient(text string) (types.JID, error) {
-	chat, err := address.Parse(text)
+	chat, err := addresstext.Parse(text)
 	user, server, _ := strings.Cut(chat.JID(), "@")
 	return types.NewJID(user, server), err
 }
 
 // ParseChat is like ParseRecipient, but also accepts the chats with WhatsApp's own services.
 func ParseChat(text string) (types.JID, error) {
-	if address.IsService(text) {
+	if addresstext.IsService(text) {
 		return types.ParseJID(text)
 	}
 	return ParseRecipient(text)

@@ -17,6 +17,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/address"
+	"session-manager/node/address/addresstext"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/appsync"
@@ -60,7 +61,7 @@ func (s *Service) resolveChat(ctx context.Context, name string) (chat, error) {
 		return chat{}, s.Conn.CheckError(err)
 	}
 	c := chat{ChatID: account.ChatID{JID: jid.String()}, jid: jid, addresses: []string{jid.String()}, people: addr.People(ctx, client)}
-	if jid.Server == types.GroupServer || address.IsService(name) {
+	if jid.Server == types.GroupServer || addresstext.IsService(name) {
 		return c, nil
 	}
 	pn, lid, err := s.Contacts.AddressesOf(ctx, name)

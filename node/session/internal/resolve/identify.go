@@ -7,6 +7,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/address"
+	"session-manager/node/address/addresstext"
 )
 
 // identifyTimeout limits the wait for a lookup, so that the request has time left for its change.
@@ -16,7 +17,7 @@ const identifyTimeout = 5 * time.Second
 // a hidden number, it looks the number up, which stores the pair. unresolved reports that this wasn't possible. Identify needs no
 // connection, and returns ErrInvalidRecipient, or a store or ownership error.
 func (r *Recipients) Identify(ctx context.Context, who string) (jids address.Chat, unresolved bool, err error) {
-	if jids, err = address.Parse(who); err != nil {
+	if jids, err = addresstext.Parse(who); err != nil {
 		return nil, false, err
 	}
 	if jids.IsGroup() {

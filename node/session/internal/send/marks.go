@@ -13,6 +13,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/address"
+	"session-manager/node/address/addresstext"
 	"session-manager/node/ownership"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
@@ -37,7 +38,7 @@ const maxReceiptIDs = 256
 
 // MarkRead tells the senders of messages that they were read, and stores that. Its errors are those of Send.
 func (s *Sender) MarkRead(ctx context.Context, m *account.MarkRead) error {
-	if address.IsService(m.Chat) {
+	if addresstext.IsService(m.Chat) {
 		return s.markWithoutReceipts(ctx, m, nil)
 	}
 
