@@ -100,4 +100,12 @@ func (f *outboxFixture) checkExampleApp(dir, command string) {
 
 	f.receive(f.c, f.ana, phone.SendRequest{To: cluster.NumberOf(f.c), Type: "document", File: &phone.Attachment{Data: []byte("content")}})
 	f.must(f.WaitShownOnce(waitCtx(f.t), f.ana, "Received: 7 bytes"))
+
+	f.call("PUT", "/opt-outs/"+f.ana, nil, http.StatusOK, nil)
+	f.hear(f.ana, "No more")
+	f.waitBody(f.c, "/rejected-sends", "RECIPIENT_OPTED_OUT")
+	f.waitBody(f.c, "/webhooks/"+webhook.ID, `"waiting":0`)
+	if attempts := f.call("GET", "/webhooks/"+webhook.ID+"/attempts", nil, http.StatusOK, nil); strings.Contains(attempts, `"status":500`) {
+		f.t.Errorf("an opt-out has failed the webhook: %s", attempts)
+	}
 }

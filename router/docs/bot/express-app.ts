@@ -30,6 +30,9 @@ app.post('/whatsapp', express.raw({ type: '*/*', limit: '5mb' }), async (request
     await client.send({ to: chat, message: `Received: ${content}` }, { idempotencyKey: event.id })
     return response.sendStatus(204)
   } catch (error) {
+    // These get no reply, so the event is done.
+    if (error instanceof GatewayError && ['RECIPIENT_OPTED_OUT', 'ACCOUNT_SUSPENDED'].includes(error.code)) return response.sendStatus(204)
+
     // Express would respond with the error's own status. After a 500, the event is delivered again, and the key prevents a second reply.
     console.error(error)
     return response.sendStatus(500)

@@ -28,6 +28,10 @@ async def receive(request: Request) -> None:
     # After an error, the event is delivered again. Its ID as the key prevents a second reply.
     client = AsyncClient(URL, account=event["cliente_id"], key=os.environ.get("GATEWAY_KEY"), retry_seconds=5)
     content = message["text"] or message["type"]
-    if message["media"] and message["media"]["url"]:
-        content = f"{len(await client.download(message['media']['url']))} bytes"
-    await client.send({"to": message["chat"], "message": f"Received: {content}"}, idempotency_key=event["id"])
+    try:
+        if message["media"] and message["media"]["url"]:
+            content = f"{len(await client.download(message['media']['url']))} bytes"
+        await client.send({"to": message["chat"], "message": f"Received: {content}"}, idempotency_key=event["id"])
+    except GatewayError as error:
+        if error.code not in ("RECIPIENT_OPTED_OUT", "ACCOUNT_SUSPENDED"):  # These get no reply, so the event is done.
+            raise
