@@ -59,7 +59,9 @@ func TestManualInTheBrowser(t *testing.T) {
 			t.Errorf("the links led only to %v", statuses)
 		}
 
-		for query, page := range map[string]string{"send image": "files", "backup": "operator/backups", "ban": "bans"} {
+		for query, page := range map[string]string{
+			"send image": "files", "backup": "operator/backups", "ban": "bans", "Excel": "reminders", "webhook not firing": "symptoms",
+		} {
 			found := b.searchManual(query)
 			if !slices.ContainsFunc(found, func(link string) bool { return strings.HasPrefix(link, root+"/manual/"+page+"#") }) {
 				t.Errorf("%q finds %v, want %s among them", query, found, page)
@@ -77,6 +79,18 @@ func TestManualInTheBrowser(t *testing.T) {
 		b.searchManual("ban")
 		b.run(chromedp.Click(`#search-results a[href*="/bans#"]`), chromedp.WaitVisible("article :target"))
 	}
+}
+
+func TestManualListsItsPagesAndCopiesCommands(t *testing.T) {
+	t.Parallel()
+	f := joinShared(t, cluster.SQLite, 1)
+	b := f.browse(f.Nodes()[0], "/manual/install")
+	b.waitScript(`navigator.clipboard.writeText = async text => window.copied = text`)
+	b.run(chromedp.Click(`(//div[@class="sample"]/button)[1]`))
+	b.waitScript(`window.copied?.startsWith("make install") && copied.includes("\nexport PATH")`)
+
+	b.run(chromedp.EmulateViewport(390, 800), chromedp.WaitNotVisible("#all-pages"), chromedp.Click("#show-pages"),
+		chromedp.WaitVisible(`#all-pages [aria-current][href$="/install"]`))
 }
 
 // searchManual types a query, and returns the URLs of the first three results.

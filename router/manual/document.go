@@ -8,6 +8,7 @@ import (
 	"github.com/yuin/goldmark"
 	"github.com/yuin/goldmark/ast"
 	"github.com/yuin/goldmark/extension"
+	tableast "github.com/yuin/goldmark/extension/ast"
 	"github.com/yuin/goldmark/text"
 )
 
@@ -28,7 +29,8 @@ type section struct {
 	Level   int    `json:"-"`
 	Anchor  string `json:"anchor"`
 	Heading string `json:"heading"`
-	Text    string `json:"text"` // without markup, one line for each block
+	Text    string `json:"text"`   // without markup, one line for each block
+	Tables  string `json:"tables"` // apart from Text, because a long table has the words of almost any query
 }
 
 func (d document) title() string { return d.sections[0].Heading }
@@ -40,15 +42,18 @@ func parse(source []byte) document {
 
 	for block := d.tree.FirstChild(); block != nil; block = block.NextSibling() {
 		content := plainText(block, source)
-		heading, ok := block.(*ast.Heading)
-		if !ok {
-			d.sections[len(d.sections)-1].Text += content + "\n"
-			continue
-		}
+		last := len(d.sections) - 1
 
-		anchor := anchors.add(content)
-		heading.SetAttributeString("id", anchor)
-		d.sections = append(d.sections, section{Level: heading.Level, Anchor: anchor, Heading: content})
+		switch block := block.(type) {
+		case *ast.Heading:
+			anchor := anchors.add(content)
+			block.SetAttributeString("id", anchor)
+			d.sections = append(d.sections, section{Level: block.Level, Anchor: anchor, Heading: content})
+		case *tableast.Table:
+			d.sections[last].Tables += content + "\n"
+		default:
+			d.sections[last].Text += content + "\n"
+		}
 	}
 	return d
 }

@@ -72,6 +72,7 @@ func (f file) browserURL() string {
 // find returns the first of the named files that exists.
 func find(names ...string) (file, bool) {
 	for _, name := range names {
+		name = cmp.Or(mergedPages[name], name)
 		for i := range books {
 			within, ok := strings.CutPrefix(name, books[i].prefix)
 			if f := (file{&books[i], within}); ok && f.exists() {

@@ -94,9 +94,9 @@ func TestSectionsHaveGitHubsAnchorsAndNoMarkup(t *testing.T) {
 	const source = "# Title\n\nOne **bold**\n[link](a.md).\n\n## `contact.opted_in`\n\n```sh\n# no heading\n```\n\n" +
 		"## Title\n\n| a | b |\n|---|---|\n| c | d |\n"
 	want := []section{
-		{1, "title", "Title", "One bold link.\n"},
-		{2, "contactopted_in", "contact.opted_in", "\n"},
-		{2, "title-1", "Title", "a b c d\n"},
+		{1, "title", "Title", "One bold link.\n", ""},
+		{2, "contactopted_in", "contact.opted_in", "\n", ""},
+		{2, "title-1", "Title", "", "a b c d\n"},
 	}
 
 	if got := parse([]byte(source)).sections; !slices.Equal(got, want) {
@@ -116,6 +116,15 @@ func TestTextFindsAPageByAnyOfItsNames(t *testing.T) {
 	for _, name := range []string{"backups", "operator/backups#recover", "/manual/operator/backups", "deploy/docs/backups.md"} {
 		if text, _ := Text(name); !strings.Contains(string(text), "\n## Recover\n") {
 			t.Errorf("Text(%q) = %.40q", name, text)
+		}
+	}
+}
+
+func TestMergedPagesKeepTheirURLsAndNames(t *testing.T) {
+	for old, current := range mergedPages {
+		name := strings.TrimSuffix(old, ".md")
+		if _, ok := Text(name); !ok || part(t, "/"+old) != part(t, "/"+current) || !strings.Contains(part(t, "/"+name), "<article") {
+			t.Errorf("%s doesn't lead to %s", old, current)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package manual
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed"
 	"html/template"
 	"slices"
@@ -17,6 +18,9 @@ var layout = sync.OnceValue(func() *template.Template { return template.Must(tem
 // scrollable lets a keyboard scroll the elements that can be wider than the screen.
 var scrollable = strings.NewReplacer("<pre>", `<pre tabindex="0">`, "<table>", `<table tabindex="0">`)
 
+// languages has the pages that aren't in English.
+var languages = map[string]string{"portugues.md": "pt-BR", "espanol.md": "es"}
+
 // render returns a page as HTML. root is the relative URL of the node's root.
 func render(page file, root string) []byte {
 	source := relink(page, root, file.browserURL)
@@ -30,6 +34,8 @@ func render(page file, root string) []byte {
 	_ = layout().Execute(&out, map[string]any{
 		"Root":     root,
 		"Title":    d.title(),
+		"Language": cmp.Or(languages[page.name()], "en"),
+		"Groups":   sidebar(page, root),
 		"PlainURL": root + page.plainURL(),
 		"Sections": slices.DeleteFunc(d.sections[1:], func(s section) bool { return s.Level > 2 }),
 		"Content":  template.HTML(scrollable.Replace(content.String())),

@@ -55,7 +55,7 @@ async function update() {
     const found = search(query.value);
 
     results.replaceChildren(...found.map(listItem));
-    status.textContent = found.length ? `Pages for “${query.value}”` : `No page matches “${query.value}”. The manual is in English.`;
+    status.textContent = found.length ? `Pages for “${query.value}”` : `No page matches “${query.value}”. Most pages are in English.`;
   } catch {
     loading = undefined;
     status.textContent = "The search couldn't be loaded. Press Enter to try again.";

@@ -1,17 +1,20 @@
 // Ranks the manual's pages for a query.
 import MiniSearch from "../thirdparty/minisearch.js";
 
-/** @typedef {{url: string, sections: {anchor: string, heading: string, text: string}[]}} Page An entry of manual/search.json. */
+/** @typedef {{url: string, sections: {anchor: string, heading: string, text: string, tables: string}[]}} Page From search.json. */
 /** @typedef {{url: string, title: string, excerpt: string}} Result */
 
 const maxResults = 20;
 const excerptWords = 32;
 
-const stopWords = new Set("a an and are can do does for how i in is it my of on or the to what when why with".split(" "));
+const stopWords = new Set(`a after an and are be but can cannot do does doesn don for from how i in is isn it my no not of on or possible
+  s t that the there this to unable using via way what when why with work working
+  ao as como con da de el em en la las los mi meu na nao o os para por que se um uma un una y`.split(/\s+/));
 
 /** Words that people use for the same thing, each with the one that is indexed. */
 const synonyms = new Map(Object.entries({
-  photo: "image", picture: "image", pdf: "document", banned: "ban", sending: "send", linking: "link", lost: "lose",
+  photo: "image", picture: "image", avatar: "image", pdf: "document", media: "file", attachment: "file", lost: "lose", sent: "send",
+  instance: "account", participant: "member", ram: "memory", story: "status", qrcode: "qr", postgresql: "postgres", minio: "s3",
 }));
 
 /** tokenize splits a text into words. An error code or a field name is one word. @param {string} text */
@@ -19,11 +22,12 @@ const tokenize = text => text.match(/[\p{L}\p{N}_]+/gu) ?? [];
 
 /** normalize returns the form in which a word is indexed, or null for a word that says nothing. @param {string} word */
 function normalize(word) {
-  const lower = word.toLowerCase();
+  const lower = word.toLowerCase().normalize("NFD").replace(/\p{M}/gu, "");
   if (stopWords.has(lower)) return null;
 
   const singular = lower.replace(/ies$/, "y").replace(/(..[^su])s$/, "$1");
-  return synonyms.get(singular) ?? singular;
+  const stem = (synonyms.get(singular) ?? singular).replace(/(...)(ing|ed|e)$/, "$1");
+  return stem.replace(/(\p{L})\1$/u, "$1"); // "banned" becomes "ban"
 }
 
 /** excerpt returns the part of a text around its first matching word. @param {string} text @param {string[]} terms */
@@ -42,22 +46,27 @@ function excerpt(text, terms) {
  */
 export function createSearch(pages) {
   const sections = pages.flatMap(page => page.sections.map(section => ({...section, url: page.url, title: page.sections[0].heading})));
-  const index = new MiniSearch({fields: ["title", "heading", "text"], tokenize, processTerm: normalize});
+  const index = new MiniSearch({fields: ["title", "heading", "text", "tables"], tokenize, processTerm: normalize});
   index.addAll(sections.map((section, id) => ({...section, id})));
 
   /** @type {import("../thirdparty/minisearch.js").SearchOptions} */
-  const options = {boost: {title: 2, heading: 2}, prefix: (_, i, terms) => i === terms.length - 1}; // the last word may be incomplete
+  const options = {
+    boost: {title: 2, heading: 2.5, tables: 0.25},
+    prefix: (_, i, terms) => i === terms.length - 1, // the last word may be incomplete
+  };
 
   return query => {
-    // Sections with all the words come first. The others follow, because a question often has a word that its answer lacks.
-    const matches = [...index.search(query, {...options, combineWith: "AND"}), ...index.search(query, {...options, fuzzy: 0.2})];
+    // A section needn't have every word, because a question often has one that its answer lacks.
+    const matches = [...index.search(query, options), ...index.search(query, {...options, fuzzy: 0.2})];
 
     /** @type {Map<string, Result>} */
     const best = new Map();
     for (const {id, terms} of matches) {
-      const {url, anchor, title, heading, text} = sections[id];
+      const {url, anchor, title, heading, text, tables} = sections[id];
       if (best.has(url) || best.size === maxResults) continue;
-      best.set(url, {url: `${url}#${anchor}`, title: heading === title ? title : `${title}: ${heading}`, excerpt: excerpt(text, terms)});
+
+      const name = heading === title ? title : `${title}: ${heading}`;
+      best.set(url, {url: `${url}#${anchor}`, title: name, excerpt: excerpt(text + tables, terms)});
     }
     return [...best.values()];
   };

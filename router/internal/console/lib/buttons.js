@@ -1,4 +1,5 @@
 // Buttons, and values that the user copies.
+import {copyText} from "./clipboard.js";
 import {t} from "./i18n.js";
 import {Icon} from "./icons.js";
 import {html, useEffect, useRef, useState} from "./preact.js";
@@ -32,15 +33,7 @@ export function Button({kind, small, icon, label, href, busy, class: extra, onCl
 
 /** copy puts a text on the clipboard. @param {string} text @param {HTMLElement} button */
 async function copy(text, button) {
-  if (navigator.clipboard) return navigator.clipboard.writeText(text);
-  // Pages served over plain HTTP have no clipboard API. The field goes next to the button, because a dialog makes the rest inert.
-  const field = Object.assign(document.createElement("textarea"), {value: text, className: "visually-hidden"});
-  button.after(field);
-  field.select();
-  const isCopied = document.execCommand("copy");
-  field.remove();
-  button.focus();
-  if (!isCopied) throw new Error(t("Couldn't copy the text. Select it and copy it yourself."));
+  if (!await copyText(text, button)) throw new Error(t("Couldn't copy the text. Select it and copy it yourself."));
 }
 
 /** CopyButton copies a text. With a label, it shows only an icon. @param {{text: string, label?: string}} props */
