@@ -3,7 +3,7 @@
 GO      ?= go
 # The version comes from the changelog. It is 1.2.0-dev.… until 1.2.0 is released.
 ifndef VERSION
-VERSION := $(shell deploy/version.sh)
+VERSION := $(shell deploy/release/version.sh)
 endif
 PREFIX  ?= /usr/local
 BIN     := bin
@@ -49,12 +49,12 @@ install: programs
 
 # Builds packages, minimal images and checksums for amd64 and arm64, and the n8n node, into bin/release.
 release:
-	deploy/release.sh "$(VERSION)"
+	deploy/release/release.sh "$(VERSION)"
 
 # Installs, uses, upgrades and removes the packages on a bare Debian system. Needs root and Debian.
 release-test: release
-	deploy/install.sh debootstrap rpm network
-	deploy/release-test.sh
+	deploy/scripts/install-dev-tools.sh debootstrap rpm network
+	deploy/release/release-test.sh
 
 # Runs one node against the real WhatsApp. Pass flags with ARGS="--send-pace 2s". ARGS=--emulator uses the emulator and temporary data.
 EMULATED := $(filter --emulator,$(ARGS))
@@ -91,13 +91,13 @@ demo: build
 
 # Checks the emulator against Baileys, a WhatsApp client that is independent of whatsmeow. Needs Node.js 20 and npm.
 fidelity: build
-	deploy/install.sh npm
+	deploy/scripts/install-dev-tools.sh npm
 	cd bench/interop/baileys/js && npm ci --ignore-scripts
 	$(BIN)/bench fidelity --bin-dir $(BIN)
 
 # Verifies webhook signatures with the public Standard Webhooks libraries. Needs Node.js, npm and Python 3.10.
 signatures: build
-	deploy/install.sh npm python
+	deploy/scripts/install-dev-tools.sh npm python
 	cd bench/interop/signatures/js && npm ci --ignore-scripts
 	python3 -m venv $(BIN)/python
 	$(BIN)/python/bin/pip install -q --disable-pip-version-check --no-deps --only-binary :all: --require-hashes \
@@ -106,13 +106,13 @@ signatures: build
 
 # Calls the Cloud API routes with a client that was written for Meta's service. Needs Node.js 20 and npm.
 cloud-client: build
-	deploy/install.sh npm
+	deploy/scripts/install-dev-tools.sh npm
 	cd bench/interop/cloudclient/js && npm ci --ignore-scripts
 	$(BIN)/bench cloud-client --bin-dir $(BIN)
 
 # Tests POST /mcp with the official clients and the conformance suite. Needs Python 3.11, npm, and Node.js 24 or micromamba.
 mcp-clients: build check-typescript
-	deploy/install.sh python haproxy
+	deploy/scripts/install-dev-tools.sh python haproxy
 	bench/interop/node24.sh $(BIN)/node24
 	python3 -m venv $(BIN)/python-mcp
 	$(BIN)/python-mcp/bin/pip install -q --disable-pip-version-check --only-binary :all: --require-hashes \
@@ -122,7 +122,7 @@ mcp-clients: build check-typescript
 # Generates the TypeScript client, and checks it, the TypeScript test programs and the console with tsc in strict mode and with ESLint.
 # router/docs/bot links to the client in router/clients, and checks it too. Needs Node.js 20 and npm.
 check-typescript:
-	deploy/install.sh npm
+	deploy/scripts/install-dev-tools.sh npm
 	cd bench/interop/clients/typescript && npm ci --loglevel=error && npm run --silent build
 	cd bench/interop/mcp/js && npm ci --loglevel=error && npm run --silent build
 	cd router/docs/bot && npm ci --loglevel=error && npm run --silent check
@@ -132,7 +132,7 @@ check-typescript:
 TYPED_PYTHON := router/docs/bot/bot.py router/docs/bot/test_bot.py bench/interop/openapi/spellings.py bench/interop/mcp/python/oauth.py \
                 router/clients/session_manager.py bench/endtoend/testdata/clients/driver.py router/docs/bot/fastapi_app.py
 check-python:
-	deploy/install.sh python
+	deploy/scripts/install-dev-tools.sh python
 	python3 -m venv $(BIN)/python-lint
 	$(BIN)/python-lint/bin/pip install -q --disable-pip-version-check --only-binary :all: -r bench/interop/openapi/lint-requirements.txt
 	$(BIN)/python-lint/bin/ruff check --no-cache $(TYPED_PYTHON)
@@ -140,7 +140,7 @@ check-python:
 
 # Checks the playbook with ansible-lint, and its Python with ruff, mypy and the planner's tests.
 check-ansible: $(BIN)/session-manager $(BIN)/etcd
-	deploy/install.sh python openssl
+	deploy/scripts/install-dev-tools.sh python openssl
 	python3 -m venv "$(ANSIBLE)-lint"
 	"$(ANSIBLE)-lint/bin/pip" install -q --disable-pip-version-check --only-binary :all: \
 		-r deploy/ansible/lint-requirements.txt -r bench/interop/openapi/lint-requirements.txt
@@ -150,7 +150,7 @@ check-ansible: $(BIN)/session-manager $(BIN)/etcd
 
 # Checks the n8n node with n8n's linter, tsc in strict mode and its unit tests. Needs Node.js 20 and npm.
 check-n8n:
-	deploy/install.sh npm
+	deploy/scripts/install-dev-tools.sh npm
 	cd deploy/n8n && npm ci --loglevel=error && npm run --silent lint && npm test --silent
 
 # Builds the n8n node's tarball into bin. It downloads only TypeScript.
@@ -159,13 +159,13 @@ n8n-package:
 
 # Runs flows with the n8n node in the real n8n, which takes 2.3 GB in bin/n8n. Needs root, and Node.js 24 or micromamba.
 test-n8n: build n8n-package
-	deploy/install.sh postgres haproxy
+	deploy/scripts/install-dev-tools.sh postgres haproxy
 	bench/interop/n8n/install.sh $(BIN)/n8n
 	$(BIN)/bench n8n --bin-dir $(BIN) --dir $(BIN)/n8n
 
 # Runs the clients that are generated from the OpenAPI document for Python and TypeScript. Needs Python 3.11.
 clients: build check-typescript
-	deploy/install.sh python
+	deploy/scripts/install-dev-tools.sh python
 	python3 -m venv $(BIN)/python-client
 	$(BIN)/python-client/bin/pip install -q --disable-pip-version-check --only-binary :all: --require-hashes \
 		-r bench/interop/clients/python/requirements.txt
@@ -176,7 +176,7 @@ clients: build check-typescript
 # Checks the API against its OpenAPI document, with schemathesis and with a client generated by oapi-codegen. Needs Python 3.11.
 # SEED=2 generates other requests.
 check-api: build
-	deploy/install.sh python
+	deploy/scripts/install-dev-tools.sh python
 	python3 -m venv $(BIN)/schemathesis
 	$(BIN)/schemathesis/bin/pip install -q --disable-pip-version-check --only-binary :all: --require-hashes -r bench/interop/openapi/requirements.txt
 	cd bench/interop/openapi/client && mkdir -p generated && \
@@ -202,7 +202,7 @@ RACED = $(filter-out $(shell $(GO) list $(UNRACED)),$(shell $(GO) list ./...))
 # SQLite is C translated to Go. The race detector finds nothing in it and makes it three times slower. Don't exempt a package that uses
 # sync: other packages would share its uninstrumented copies of generic functions.
 RACE := -race -gcflags='modernc.org/sqlite/lib=-race=false -d=checkptr=0 -dwarf=false'
-export GORACE ?= suppressions='$(CURDIR)/deploy/race-suppressions.txt'
+export GORACE ?= suppressions='$(CURDIR)/deploy/scripts/race-suppressions.txt'
 
 # Builds the programs for the tests. Their version is fixed, and install -C leaves an identical file alone, so the cached results of the
 # tests that run them stay valid until their code changes. The quick tier doesn't need bench.
@@ -233,7 +233,8 @@ endif
 
 # The quick tier tests the product, and leaves the tests of the emulator, the benchmarks and the other tools to the full tier. The slowest
 # packages are named first, so that the others fill the gaps. Nodes ignore an installed ffmpeg.
-QUICK_PACKAGES := ./node/session ./bench/endtoend ./cmd/session-manager/... ./router/... ./node/... ./ring/... ./deploy ./bench/repository
+QUICK_PACKAGES := ./node/session ./bench/endtoend ./cmd/session-manager/... ./router/... ./node/... ./ring/... ./deploy/tests \
+                  ./bench/repository
 json-quick:
 	SESSION_MANAGER_FFMPEG=off CGO_ENABLED=0 $(GO_TEST) -parallel 6 $(QUICK_PACKAGES)
 
@@ -248,26 +249,26 @@ json-alone:
 	CGO_ENABLED=0 $(GO_TEST) -p 1 $(ALONE)
 
 coverage:
-	@TEST_FULL=1 deploy/coverage.sh 95 ./ring ./node/ownership
+	@TEST_FULL=1 deploy/scripts/coverage.sh 95 ./ring ./node/ownership
 
 # Installs the programs that make test FULL=1 needs. Needs Debian, and root or sudo.
 test-deps:
-	deploy/install.sh gcc postgres network nginx haproxy pgbouncer openssl chromium promtool curl jq python node ffmpeg
+	deploy/scripts/install-dev-tools.sh gcc postgres network nginx haproxy pgbouncer openssl chromium promtool curl jq python node ffmpeg
 
 # Installs and runs everything, in steps that are targets of their own. A second run skips what has passed on the same inputs: Go's cache
-# does that for the first steps, and deploy/once.sh for the checks that need package downloads or Docker. SKIP omits some of those.
+# does that for the first steps, and deploy/scripts/once.sh for the checks that need package downloads or Docker. SKIP omits some of those.
 DOWNLOADING := check-api fidelity signatures cloud-client clients mcp-clients check-n8n compose-test
 test-all: coverage test-raced test-unraced test-alone check-macos
-	@for step in $(filter-out $(SKIP),$(DOWNLOADING)); do deploy/once.sh $(BIN)/test/passed/$$step $(MAKE) $$step || exit; done
+	@for step in $(filter-out $(SKIP),$(DOWNLOADING)); do deploy/scripts/once.sh $(BIN)/test/passed/$$step $(MAKE) $$step || exit; done
 
 # Each of these runs a part of the Go tests, including the slow ones.
 test-raced test-unraced test-alone: test-%: test-programs test-deps
-	deploy/install.sh node-express npm php patroni litestream seaweedfs caddy machines
+	deploy/scripts/install-dev-tools.sh node-express npm php patroni litestream seaweedfs caddy machines
 	@TEST_ALL=1 $(REPORT) json-$*
 
 # Runs each fuzz target for FUZZTIME, a minute by default. JOBS=4 runs four at once. PACKAGES="./router ./node/media" selects directories.
 fuzz:
-	GO="$(GO)" FUZZTIME="$(FUZZTIME)" JOBS="$(JOBS)" deploy/fuzz.sh $(PACKAGES:/...=)
+	GO="$(GO)" FUZZTIME="$(FUZZTIME)" JOBS="$(JOBS)" deploy/scripts/fuzz.sh $(PACKAGES:/...=)
 
 # Checks that all programs and tests compile for macOS.
 check-macos:
@@ -275,11 +276,11 @@ check-macos:
 
 # Runs the tests with the newest whatsmeow, in a copy of this tree. PACKAGES="./node/session ./node/store" selects packages.
 newest: test-deps
-	deploy/whatsmeow.sh try $(PACKAGES)
+	deploy/scripts/whatsmeow.sh try $(PACKAGES)
 
 # Pins the newest whatsmeow, or WHATSMEOW=VERSION, updates the license notices, and runs the tests that guard our assumptions about it.
 bump:
-	deploy/whatsmeow.sh bump
+	deploy/scripts/whatsmeow.sh bump
 
 # Runs the static checks.
 check: export CGO_ENABLED = 0
@@ -308,7 +309,7 @@ licenses:
 SCENARIOS ?= $(if $(ALL),all,turn,send,webhook,waits,takeover)
 ROUNDS    ?= 2
 bench: build
-	deploy/install.sh postgres nginx haproxy node-express ffmpeg
+	deploy/scripts/install-dev-tools.sh postgres nginx haproxy node-express ffmpeg
 	$(BIN)/bench measure --bin-dir $(BIN) --scenarios $(SCENARIOS) --rounds $(ROUNDS) $(if $(QUICK),--quick)
 
 # Generates the secrets for the containers. Needs only Docker.
@@ -330,7 +331,7 @@ compose-test: build
 
 # Verifies the systemd unit, with the program's path replaced by the one in bin.
 unit: build
-	deploy/install.sh systemd
+	deploy/scripts/install-dev-tools.sh systemd
 	sed 's#/usr/local/bin/#$(CURDIR)/$(BIN)/#' deploy/session-manager.service > $(BIN)/session-manager.service
 	systemd-analyze verify $(BIN)/session-manager.service
 

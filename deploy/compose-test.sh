@@ -8,9 +8,9 @@ export PUBLIC_ADDRESS=127.0.0.1:0 EMULATOR_ADDRESS=127.0.0.1:0
 work=$(mktemp -d)
 # fail prints the reason immediately, and finish repeats it after the container logs.
 fail() { reason=$*; echo "compose-test: $reason" >&2; exit 1; }
-. deploy/compose.sh
+. deploy/composetest/compose.sh
 
-deploy/install.sh docker curl jq ffmpeg
+deploy/scripts/install-dev-tools.sh docker curl jq ffmpeg
 if ! docker info >/dev/null 2>&1; then
     [ "$(id -u)" = 0 ] || fail "cannot reach Docker: start the daemon, or give $(id -un) access to it"
     dockerd >"$work/dockerd" 2>&1 &
@@ -61,13 +61,13 @@ check_image session-manager:local 700
 check_image $minimal 70
 
 echo "== one container"
-deploy/single-test.sh || fail "the single container failed"
+deploy/composetest/single-test.sh || fail "the single container failed"
 
 echo "== backups"
-deploy/backup-test.sh || fail "the single container's backups failed"
+deploy/composetest/backup-test.sh || fail "the single container's backups failed"
 
 echo "== one server"
-deploy/server-test.sh || fail "the server with HTTPS failed"
+deploy/composetest/server-test.sh || fail "the server with HTTPS failed"
 
 echo "== up"
 compose up -d >"$work/up" 2>&1 || { cat "$work/up"; fail "compose up failed"; }
@@ -86,7 +86,7 @@ export API_KEY
 api=http://$(compose port lb 3001) emulator=http://$(compose port emulator 4000)
 # A pipeline returns tee's exit code, so record a failure in a file.
 { bin/bench smoke --url "$api" --emulator "$emulator" \
-    --incoming "$work/acknowledged" deploy/disturb.sh 2>&1 || touch "$work/failed"; } | tee "$work/use"
+    --incoming "$work/acknowledged" deploy/composetest/disturb.sh 2>&1 || touch "$work/failed"; } | tee "$work/use"
 [ ! -e "$work/failed" ] || fail "$(tail -n 25 "$work/use")"
 
 # Every message that was acknowledged to WhatsApp must be stored as an event.

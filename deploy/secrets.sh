@@ -10,7 +10,7 @@ dir=${2:-$(dirname "$0")/secrets}
 names=${3:-DNS:etcd1,DNS:etcd2,DNS:etcd3}
 shift $(($# < 3 ? $# : 3))
 umask 077
-command -v openssl >/dev/null || "$(dirname "$0")/install.sh" openssl
+command -v openssl >/dev/null || "$(dirname "$0")/scripts/install-dev-tools.sh" openssl
 mkdir -p "$dir"
 
 random() { head -c "$1" /dev/urandom | od -An -tx1 | tr -d ' \n'; }

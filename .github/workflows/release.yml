@@ -23,7 +23,7 @@ jobs:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: The tag is the changelog's version
-        run: test "$GITHUB_REF_NAME" = "v$(deploy/version.sh)"
+        run: test "$GITHUB_REF_NAME" = "v$(deploy/release/version.sh)"
       - uses: actions/setup-go@v5
         with:
           go-version: 1.26.x

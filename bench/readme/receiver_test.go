@@ -28,7 +28,7 @@ func (f *fixture) startSink() {
 }
 
 // runReceiver runs an example program that prints the signed messages that are posted to it. dependency is the interpreter's name in
-// deploy/install.sh.
+// deploy/scripts/install-dev-tools.sh.
 func (f *fixture) runReceiver(interpreter, dependency, program string) {
 	f.t.Helper()
 	path := testbin.Require(f.t, interpreter, dependency)

@@ -90,7 +90,7 @@ func (*floorCommand) Help() string {
 func (*smokeCommand) Help() string {
 	return withExamples("The cluster must be connected to the emulator.",
 		"bench smoke --url http://127.0.0.1:3001 --for 1m",
-		"bench smoke deploy/disturb.sh")
+		"bench smoke deploy/composetest/disturb.sh")
 }
 
 func (*measureCommand) Help() string {

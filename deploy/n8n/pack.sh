@@ -5,7 +5,7 @@ set -eu
 mkdir -p "$1"
 out=$(cd "$1" && pwd)
 cd "$(dirname "$0")"
-../install.sh npm
+../scripts/install-dev-tools.sh npm
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

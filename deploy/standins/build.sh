@@ -26,7 +26,7 @@ bootstrap() {
     suite=$1
     target=$2
     shift 2
-    ../install.sh debootstrap >/dev/null
+    ../scripts/install-dev-tools.sh debootstrap >/dev/null
     debootstrap --variant=minbase "$@" "$suite" "$target" http://deb.debian.org/debian >"$work/log" 2>&1 || { cat "$work/log" >&2; exit 1; }
 }
 
@@ -75,7 +75,7 @@ fi
 # Like the node's base image below, this one already has what our Dockerfile installs, and no package sources.
 case $(label "$litestream") in "" | curl) ;; *) docker image rm -f "$litestream" >/dev/null ;; esac
 if ! have "$litestream"; then
-    ../install.sh litestream
+    ../scripts/install-dev-tools.sh litestream
     root=$work/litestream
     bootstrap bookworm "$root" --include=ca-certificates,sqlite3,curl
     rm "$root"/etc/apt/sources.list
@@ -86,7 +86,7 @@ fi
 
 if ! have "$caddy"; then
     need_debian
-    ../install.sh caddy
+    ../scripts/install-dev-tools.sh caddy
     mkdir "$work/caddy"
     cp "$(command -v caddy)" "$work/caddy/"
     build "$caddy" caddy "$work/caddy"

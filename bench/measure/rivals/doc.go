@@ -3,5 +3,5 @@
 // server that the product replaces. Two fasthttp programs serve as reference points: a server with a fixed response,
 // and a minimal proxy.
 //
-// nginx, HAProxy and Express come from Debian (deploy/install.sh). The fasthttp programs are subcommands of bench.
+// nginx, HAProxy and Express come from Debian (deploy/scripts/install-dev-tools.sh). The fasthttp programs are subcommands of bench.
 package rivals

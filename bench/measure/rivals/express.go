@@ -22,7 +22,7 @@ func Express(ctx context.Context, dir string, accounts []string) (*Rival, error)
 		return nil, err
 	}
 	if _, err := os.Stat(filepath.Join(debianModules, "express")); err != nil {
-		return nil, fmt.Errorf("express: %w: run deploy/install.sh node-express", ErrMissing)
+		return nil, fmt.Errorf("express: %w: run deploy/scripts/install-dev-tools.sh node-express", ErrMissing)
 	}
 	file := filepath.Join(dir, "server.js")
 	if err := os.WriteFile(file, expressServer, 0o644); err != nil {

@@ -84,5 +84,5 @@ func find(program, install string) (string, error) {
 			return path, nil
 		}
 	}
-	return "", fmt.Errorf("%s: %w: run deploy/install.sh %s", program, ErrMissing, install)
+	return "", fmt.Errorf("%s: %w: run deploy/scripts/install-dev-tools.sh %s", program, ErrMissing, install)
 }

@@ -142,7 +142,7 @@ func TestStartErrors(t *testing.T) {
 	if _, err = start(ctx, "slow", t.TempDir(), nil, argv("sleep", "60")); !errors.Is(err, context.Canceled) {
 		t.Errorf("%v", err)
 	}
-	if _, err := find("no-such-program", "it"); !errors.Is(err, ErrMissing) || !strings.Contains(err.Error(), "install.sh it") {
+	if _, err := find("no-such-program", "it"); !errors.Is(err, ErrMissing) || !strings.Contains(err.Error(), "install-dev-tools.sh it") {
 		t.Errorf("%v", err)
 	}
 	if _, err := parsePairs([]string{"a=b", "c"}); !errors.Is(err, errNoPair) {

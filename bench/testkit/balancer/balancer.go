@@ -24,7 +24,7 @@ func Start(ctx context.Context, configFile, address string, c *cluster.Cluster) 
 	path, err := exec.LookPath("haproxy")
 	if err != nil {
 		if path, err = exec.LookPath("/usr/sbin/haproxy"); err != nil { // only root has this directory in its PATH
-			return nil, fmt.Errorf("find HAProxy, which deploy/install.sh haproxy installs: %w", err)
+			return nil, fmt.Errorf("find HAProxy, which deploy/scripts/install-dev-tools.sh haproxy installs: %w", err)
 		}
 	}
 	shipped, err := os.ReadFile(configFile)

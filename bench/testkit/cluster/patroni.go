@@ -85,7 +85,7 @@ func (c *Cluster) startPatroni(ctx context.Context) error {
 func (c *Cluster) newMember(name string) (*Member, error) {
 	program, err := exec.LookPath("patroni")
 	if err != nil {
-		return nil, fmt.Errorf("%w: run deploy/install.sh patroni", err)
+		return nil, fmt.Errorf("%w: run deploy/scripts/install-dev-tools.sh patroni", err)
 	}
 	place, err := c.o.place(name)
 	if err != nil {

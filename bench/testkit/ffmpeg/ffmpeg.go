@@ -1,5 +1,5 @@
-// Package ffmpeg generates real recordings and pictures for tests and benchmarks. It needs ffmpeg, which `deploy/install.sh ffmpeg`
-// installs. Package samples is cheaper where a file's headers are enough.
+// Package ffmpeg generates real recordings and pictures for tests and benchmarks. It needs ffmpeg, which
+// `deploy/scripts/install-dev-tools.sh ffmpeg` installs. Package samples is cheaper where a file's headers are enough.
 package ffmpeg
 
 import (

@@ -40,7 +40,7 @@ type Program struct {
 func Find(ctx context.Context, dir, dependency string) (*Program, error) {
 	path, err := exec.LookPath("node")
 	if err != nil {
-		return nil, fmt.Errorf("%w: Node.js %d: deploy/install.sh npm", ErrMissing, minMajorVersion)
+		return nil, fmt.Errorf("%w: Node.js %d: deploy/scripts/install-dev-tools.sh npm", ErrMissing, minMajorVersion)
 	}
 	out, err := exec.CommandContext(ctx, path, "--version").Output()
 	if err != nil {

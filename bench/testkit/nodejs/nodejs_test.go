@@ -58,7 +58,8 @@ func TestFindNamesMissingDependency(t *testing.T) {
 		t.Errorf("without the package: %v", err)
 	}
 	t.Setenv("PATH", t.TempDir())
-	if _, err := Find(t.Context(), t.TempDir(), "chat"); !errors.Is(err, ErrMissing) || !strings.Contains(err.Error(), "install.sh npm") {
+	_, err := Find(t.Context(), t.TempDir(), "chat")
+	if !errors.Is(err, ErrMissing) || !strings.Contains(err.Error(), "install-dev-tools.sh npm") {
 		t.Errorf("without Node.js: %v", err)
 	}
 }

@@ -25,7 +25,7 @@ import (
 )
 
 // ErrMissing means that Postgres is not installed.
-var ErrMissing = errors.New("postgres is not installed: run deploy/install.sh postgres")
+var ErrMissing = errors.New("postgres is not installed: run deploy/scripts/install-dev-tools.sh postgres")
 
 // Options configures a server.
 type Options struct {

@@ -7,7 +7,7 @@ import (
 )
 
 // Require puts a test into the full tier, and returns the path of a program that it needs. A missing program fails the test, so that the
-// gate can't pass without running it. dependency is the argument of deploy/install.sh that installs the program.
+// gate can't pass without running it. dependency is the argument of deploy/scripts/install-dev-tools.sh that installs the program.
 func Require(t testing.TB, program, dependency string) string {
 	t.Helper()
 	Full(t)
@@ -17,7 +17,7 @@ func Require(t testing.TB, program, dependency string) string {
 			return path
 		}
 	}
-	t.Fatalf("%s is not installed: run deploy/install.sh %s", program, dependency)
+	t.Fatalf("%s is not installed: run deploy/scripts/install-dev-tools.sh %s", program, dependency)
 	return ""
 }
 

@@ -18,7 +18,7 @@ func (r *recorder) Fatalf(format string, args ...any) {
 func (r *recorder) Skip(...any) { r.outcome = cmp.Or(r.outcome, "skipped") }
 
 func TestProgramsMatterOnlyBeyondTheQuickTier(t *testing.T) {
-	const failed = "no-such-program is not installed: run deploy/install.sh example"
+	const failed = "no-such-program is not installed: run deploy/scripts/install-dev-tools.sh example"
 	for _, c := range []struct{ full, all, program, want string }{
 		{program: "sh", want: "skipped"},
 		{program: "no-such-program", want: "skipped"},
