@@ -227,6 +227,9 @@ paths:
         Returns the number of accounts in each state, the messages of the last 24 hours, and the problems that need attention. Without
         `X-Cliente-Id`, it covers all of the key's accounts.
 
+        `sent` includes edits and reactions, and counts an album once. `failed` includes expired outbox items. `received` leaves out
+        reactions, edits and imported history.
+
         Required scope: `read`.
       parameters:
         - name: limit
@@ -2322,6 +2325,9 @@ paths:
       description: |-
         Hands a chat to a person. Webhooks with `unless_bot_paused` skip its messages, and sends with that field get 409 `BOT_PAUSED`. The
         request replaces any earlier pause. The account doesn't have to be connected.
+
+        With `needs_person`, the chat waits until a person answers it, or it is handed back, cleared, deleted or blocked. The pause's expiry
+        doesn't end the wait, and a repeated call stores no event. Linking another number ends all pauses and waits.
 
         Required scope: `send`.
       parameters:
@@ -5375,6 +5381,11 @@ paths:
         An account can have 100 webhooks, and there can be 100 for all accounts. A webhook's `url`, `events`, `headers`, `metadata`,
         `ignore` and `verify_token` can take 64 KiB in total, as JSON. Beyond either limit, the response is 400 `INVALID_WEBHOOK`.
 
+        `url` can have 2,048 bytes, and `events` and `ignore` 50 entries each. Only the text of the URL is checked here, so that the
+        response doesn't reveal which names exist in the node's network.
+
+        The format `cloud` doesn't deliver `metadata`, and a webhook can't be changed to or from it.
+
         Required scope: `webhooks`.
       parameters:
         - {$ref: "#/components/parameters/AccountOrAllHeader"}
@@ -5478,6 +5489,10 @@ paths:
         Updates the fields that you pass. Changes normally reach all nodes within a second. A change that makes the webhook grow beyond
         64 KiB gets 400 `INVALID_WEBHOOK`.
 
+        If the node that received a change fails, others can use the former settings for 30 seconds. A webhook that an earlier release
+        accepted beyond the limits keeps working, and accepts any change that doesn't make it larger. One with damaged settings gets 400;
+        replace it.
+
         Required scope: `webhooks`.
       parameters:
         - {$ref: "#/components/parameters/WebhookID"}
@@ -5579,6 +5594,8 @@ paths:
       description: |-
         Returns a new signing secret, which isn't shown again. For 24 hours, requests are signed with both the old and the new secret.
 
+        `X-Hub-Signature-256` holds only one signature, so during a rotation, attempts alternate between the new and the old secret.
+
         Required scope: `webhooks`.
       parameters:
         - {$ref: "#/components/parameters/WebhookID"}
@@ -5628,6 +5645,8 @@ paths:
       summary: Retry dead letters
       description: |-
         Queues the webhook's dead letters for delivery, each with a new set of attempts.
+
+        If queuing takes more than 3 seconds, the response has the number so far, and the node continues in the background.
 
         Required scope: `webhooks`.
       parameters:
@@ -5762,6 +5781,10 @@ paths:
       summary: List dead letters
       description: |-
         Returns the events that couldn't be delivered and are no longer retried, newest first.
+
+        A queued event that is older than `--webhook-max-age` becomes a dead letter only after the endpoint has been failing for half of
+        that time. For example, if you resume a webhook after a long pause and its endpoint is down, you have 12 hours to fix the endpoint.
+        A node that restarts during an outage keeps retrying for up to 3 more hours.
 
         Required scope: `webhooks`.
       parameters:
@@ -6053,6 +6076,9 @@ paths:
         Replaces a key's accounts or scopes. Its queued items, Chatwoot bridges, streams and linking URLs keep working wherever it
         keeps the permission. The first use prevents a rollback to release 1.0.
 
+        If you removed a permission by mistake, give it back, together with the former `default_cliente_id`. Bridges, linking URLs and the
+        items that haven't failed yet then work again.
+
         Required scope: `operator`.
       parameters:
         - {name: name, in: path, description: The key's name., required: true, schema: {type: string, minLength: 1}}
@@ -6122,6 +6148,8 @@ paths:
       description: |-
         Returns a new `key` and `app_secret`. Queued items, Chatwoot bridges and linking URLs keep working, so revoke a leaked key
         instead. A registered Cloud API callback keeps the old `app_secret`. The first use prevents a rollback to release 1.0.
+
+        If the response is lost, rotate again. Up to 10 former secrets overlap, and a later rotation can only shorten their time.
 
         Required scope: `operator`.
       parameters:
@@ -6640,8 +6668,12 @@ paths:
 
         Any key can call this route, unless its only scope is `metrics`. It sees only the tools that its scopes `read` and `send` allow.
 
+        A call is limited to 1 MiB, and a send times out after 25 seconds.
+
         With `--mcp-oauth`, the route also accepts an OAuth access token. The `WWW-Authenticate` header of its 401 then leads to the
-        metadata that describes `/oauth/authorize` and `/oauth/token`.
+        metadata that describes `/oauth/authorize` and `/oauth/token`. A token lasts an hour and works only on this route. Clients must sign
+        in again if `--public-url` changes, or the cluster secret that encrypted their tokens is dropped. Nodes store no codes, so a
+        caller with the key and the PKCE verifier can redeem one twice within its 60 seconds.
       parameters:
         - name: X-Cliente-Id
           in: header
@@ -6765,6 +6797,14 @@ paths:
       description: |-
         Sends a message in the Cloud API's format, or marks one as read. The response comes after WhatsApp has accepted the message. The
         opt-out list and `new_chats_per_day` apply as they do to `POST /send`.
+
+        A message ID is `wamid.` followed by WhatsApp's ID in base64, and the plain ID works too. A `user_id` is `ZZ.` followed by the
+        digits of the LID, or `ZZ.0` followed by the phone number. With `send_pace_ms`, the request waits up to 20 seconds for its turn.
+        Files are converted like those of `POST /send`. A caption on audio or a sticker, content for a second type, or a future `send_at`
+        gets error 131009.
+
+        Consecutive button messages share one numbering, up to 100 options, if each follows the previous one within 10 seconds and no reply
+        arrives in between. A `cta_url` link is appended to the text. Flows and products get error 131051.
 
         Required scope: `send`.
       parameters:
@@ -13315,7 +13355,34 @@ components:
       properties:
         message: {type: string}
         type: {type: string, const: OAuthException}
-        code: {type: integer, description: Meta's code for this kind of error.}
+        code:
+          type: integer
+          description: |-
+            Meta's code for this kind of error.
+
+            | `code` | Status | Meaning |
+            |---|---|---|
+            | 100 | 400 | The request is malformed. With `error_subcode` 33, the account, file, path or method doesn't exist. |
+            | 190 | 401 | The API key is missing or invalid. |
+            | 200 | 403 | The key doesn't cover this account, or lacks the required scope. |
+            | 2200 | 400 | The callback didn't return the verification challenge. |
+            | 130429 | 429 | You are sending too fast. |
+            | 131000 | 400, 500 | WhatsApp rejected the message (400), or an internal error occurred (500). |
+            | 131000 | 504 | The message may have been sent. Retry with the same body within 10 minutes, and it is delivered only once. |
+            | 131008 | 400 | A required field is missing. |
+            | 131009 | 400 | A field is invalid. |
+            | 131016 | 503 | The service is temporarily unavailable. Nothing was sent, so you can retry. |
+            | 131026 | 400 | The number isn't on WhatsApp, or doesn't accept the message. |
+            | 131031 | 403 | WhatsApp has banned the account. |
+            | 131041 | 400 | The group doesn't exist. |
+            | 131048 | 429 | WhatsApp blocks new chats until `error_data.until`, or the account has reached `new_chats_per_day`. |
+            | 131050 | 403 | The recipient has opted out. |
+            | 131051 | 400 | The message type isn't supported. |
+            | 131052 | 400 | A received file is no longer available. |
+            | 131053 | 400, 503 | A file couldn't be fetched, uploaded or sent. |
+            | 132000 | 400 | The template takes exactly one text parameter. |
+            | 132001 | 400 | The template doesn't exist. |
+            | 133010 | 400 | The account isn't linked, or is stopped. |
         error_subcode: {type: integer}
         error_data: {$ref: "#/components/schemas/CloudErrorData"}
         is_transient: {type: boolean}
