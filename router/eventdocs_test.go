@@ -73,6 +73,27 @@ func jsonFieldPaths(typ reflect.Type, prefix string) (paths []string) {
 	return paths
 }
 
+func TestEventFieldsAreDocumented(t *testing.T) {
+	t.Parallel()
+	docs := loadSchemaDocs(t)
+
+	var fields []schemaField
+	for _, name := range []string{"EventEnvelope", "MessageHeader", "MessageContent"} {
+		fields = append(fields, docs.fields(docs.schema(name))...)
+	}
+	for _, name := range append(slices.Clone(account.EventNames), account.BurstEvent, testEvent) {
+		fields = append(fields, docs.fields(docs.field(docs.eventSchema(name), "payload"))...)
+	}
+
+	for _, f := range fields {
+		for _, field := range append(docs.nested(f), f) {
+			if yamlAt(field.schema, "description").Value == "" {
+				t.Errorf("openapi.yaml:%d: the event field %s has no description", field.schema.Line, field.name)
+			}
+		}
+	}
+}
+
 // eventPage returns the page in docs that describes an event.
 func eventPage(name string) string {
 	switch subject, _, _ := strings.Cut(name, "."); subject {
@@ -108,7 +129,7 @@ func TestEventsAreDocumented(t *testing.T) {
 	docgen.Section(t, "docs/cloud-api.md", "cloud-events", cloud)
 
 	docs := loadSchemaDocs(t)
-	docgen.Section(t, "docs/events.md", "example", docs.example(account.EventMessage))
+	docgen.Section(t, "docs/events.md", "example", docs.jsonBlock(docs.example(account.EventMessage)))
 	docgen.Section(t, "docs/events.md", "envelope", docs.table(docs.fields(docs.schema("EventEnvelope"))))
 	docgen.Section(t, "docs/message-events.md", "header", docs.table(docs.fields(docs.schema("MessageHeader"))))
 	docgen.Section(t, "docs/message-content.md", "content", docs.content())

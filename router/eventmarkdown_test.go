@@ -151,63 +151,105 @@ func (d schemaDocs) table(fields []schemaField) string {
 		if f.optional {
 			kind += " (optional)"
 		}
-		if description == "" {
-			d.t.Errorf("the event field %s has no description", f.name)
-		}
 		text += fmt.Sprintf("| `%s` | %s | %s |\n", f.name, kind, description)
 	}
 	return text
+}
+
+// eventsWithTables lists the events whose fields an example can't explain. The others leave their fields to the API reference.
+var eventsWithTables = []string{
+	"message", "message.ack", "message.reaction", "poll.vote", "session.status", "session.qr", "session.restriction", "session.history",
+	"channel.message",
 }
 
 // event returns the section about one event.
 func (d schemaDocs) event(name string) string {
 	schema := d.eventSchema(name)
 	payload := d.resolve(d.field(schema, "payload"))
+	fields := d.fields(payload)
+
 	var shared []string
 	for _, part := range yamlAt(payload, "allOf").Content {
 		if words := sharedFields[path.Base(yamlAt(part, "$ref").Value)]; words != "" {
 			shared = append(shared, words)
 		}
 	}
-	var fields []schemaField
-	for _, f := range d.fields(payload) {
-		fields = append(append(fields, f), d.nested(f)...)
-	}
-	text := "\n## " + name + "\n\n" + wrapProse(yamlAt(schema, "description").Value) + "\n"
-	if len(shared) > 0 {
-		ending := "."
-		if len(fields) > 0 {
-			ending = ", plus:"
-		}
-		text += wrapProse("The payload has "+strings.Join(shared, " and ")+ending) + "\n"
-	}
-	if len(fields) > 0 {
-		text += d.table(fields) + "\n"
-	}
-	return text + d.example(name)
-}
 
-// content returns the fields of a message's content, and a section for each object among them.
-func (d schemaDocs) content() string {
-	fields := d.fields(d.schema("MessageContent"))
-	text := d.table(fields)
-	for _, f := range fields {
-		if nested := d.nested(f); len(nested) > 0 {
-			text += "\n### " + f.name + "\n\n" + d.table(nested)
-		}
+	var notes string
+	if len(shared) > 0 {
+		notes = "The payload includes " + strings.Join(shared, " and ") + ". "
+	}
+
+	example := yamlAt(d.example(name), "payload")
+	text := "\n## " + name + "\n\n" + wrapProse(yamlAt(schema, "description").Value) + "\n" + d.jsonBlock(example)
+	if slices.Contains(eventsWithTables, name) {
+		text += "\n" + d.table(fields)
+	} else {
+		notes += d.beyondExample(example, fields)
+	}
+	if notes != "" {
+		text += "\n" + wrapProse(notes)
 	}
 	return text
 }
 
-func (d schemaDocs) example(name string) string {
+// beyondExample returns sentences about what an example doesn't show: the values of enumerations, and the fields that it lacks.
+func (d schemaDocs) beyondExample(example *yaml.Node, fields []schemaField) (text string) {
+	var absent []string
+	for _, f := range fields {
+		if values := yamlStrings(yamlAt(d.resolve(f.schema), "enum")); len(values) > 0 {
+			text += "`" + f.name + "` is " + codeList(values, "or") + ". "
+		} else if yamlAt(example, f.name).IsZero() {
+			absent = append(absent, f.name)
+		}
+	}
+
+	if len(absent) > 0 {
+		text += "The event can also have " + codeList(absent, "and") + "."
+	}
+	return text
+}
+
+// codeList formats names as in "`a`, `b` or `c`".
+func codeList(names []string, conjunction string) string {
+	last := len(names) - 1
+	if last == 0 {
+		return "`" + names[0] + "`"
+	}
+	return "`" + strings.Join(names[:last], "`, `") + "` " + conjunction + " `" + names[last] + "`"
+}
+
+// content returns the fields of a message's content, each with the names of the fields that it contains.
+func (d schemaDocs) content() string {
+	text := "| Field | Description | Contains |\n|---|---|---|\n"
+	for _, f := range d.fields(d.schema("MessageContent")) {
+		var names []string
+		for _, nested := range d.nested(f) {
+			_, name, _ := strings.Cut(nested.name, ".")
+			names = append(names, "`"+name+"`")
+		}
+
+		if yamlAt(f.schema, "type").Value == "array" {
+			f.name += "[]"
+		}
+		text += fmt.Sprintf("| `%s` | %s | %s |\n", f.name, yamlAt(f.schema, "description").Value, strings.Join(names, ", "))
+	}
+	return text
+}
+
+func (d schemaDocs) example(name string) *yaml.Node {
 	examples := yamlAt(d.eventSchema(name), "examples").Content
 	if len(examples) == 0 {
 		d.t.Fatalf("%s has no example", name)
 	}
-	return "```json\n" + d.formatJSON(examples[0], "") + "\n```\n"
+	return examples[0]
 }
 
-// formatJSON formats a value with one field per line. Objects within the payload stay on one line if they are short.
+func (d schemaDocs) jsonBlock(n *yaml.Node) string {
+	return "```json\n" + d.formatJSON(n, "") + "\n```\n"
+}
+
+// formatJSON formats a value with one field per line. Nested objects stay on one line if they are short.
 func (d schemaDocs) formatJSON(n *yaml.Node, indent string) string {
 	var items []string
 	brackets := "{}"
@@ -228,7 +270,7 @@ func (d schemaDocs) formatJSON(n *yaml.Node, indent string) string {
 		text, _ := json.Marshal(n.Value) // can't fail for a string
 		return string(text)
 	}
-	if line := strings.Join(items, ", "); line == "" || len(indent) > 2 && len(line) <= 100 {
+	if line := strings.Join(items, ", "); line == "" || indent != "" && len(line) <= 100 {
 		return brackets[:1] + line + brackets[1:]
 	}
 	return brackets[:1] + "\n  " + indent + strings.Join(items, ",\n  "+indent) + "\n" + indent + brackets[1:]

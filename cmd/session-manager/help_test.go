@@ -110,7 +110,7 @@ func TestManualListsCommandsAndFlags(t *testing.T) {
 		{section: "connection flags", flags: []string{"url", "key", "key-file", "ca-file"}},
 		{section: "database flags", flags: []string{"store", "store-password-file", "data"}},
 	}
-	commands, others := "| Command | Description |\n|---|---|\n", "| Command | Flag | Default | Description |\n|---|---|---|---|\n"
+	commands := "| Command | Description |\n|---|---|\n"
 	for _, command := range subcommands(commandModel(t)) {
 		name := commandName(command)
 		commands += fmt.Sprintf("| `%s` | %s |\n", commandSyntax(command), commandDocs[name].summary)
@@ -124,7 +124,6 @@ func TestManualListsCommandsAndFlags(t *testing.T) {
 			}
 			continue
 		}
-	flags:
 		for _, f := range command.Flags {
 			row := flagRow(command, f)
 			for i, s := range shared {
@@ -132,14 +131,11 @@ func TestManualListsCommandsAndFlags(t *testing.T) {
 					if !strings.Contains(s.rows, row) {
 						shared[i].rows += row
 					}
-					continue flags
 				}
 			}
-			others += "| `" + name + "` " + row
 		}
 	}
 	docgen.Section(t, commandsPage, "commands", commands)
-	docgen.Section(t, commandsPage, "command flags", others)
 	for _, s := range shared {
 		docgen.Section(t, commandsPage, s.section, flagHeader+s.rows)
 	}
