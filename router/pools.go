@@ -2,7 +2,7 @@ package router
 
 import "session-manager/node/lib/fair"
 
-// pools holds what all callers of a router share. deploy/docs/shared-pools.md lists them with the node's other pools.
+// pools holds what all callers of a router share. deploy/docs/shared-pools.md and node/DESIGN.md list them with the node's other pools.
 type pools struct {
 	bodies     *fair.Pool // bytes of bodies in flight
 	operators  *fair.Pool // requests to operator routes in flight

@@ -1,4 +1,6 @@
 # Litestream substitutes the variables, which compose-single.yml sets. See ../docs/backups.md.
+# That page's cost is from one idle account with a new backup: 264 PUT and 39 LIST requests in 12 minutes. A LIST returns at most 1,000
+# files, so the estimate assumes 100 of them once the bucket holds a week.
 logging:
   level: warn
   stderr: true
