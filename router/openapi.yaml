@@ -909,6 +909,8 @@ paths:
 
         The account doesn't have to exist yet. An account that is linked, stopped or banned gets 409.
 
+        A retry with the same `Idempotency-Key` and API key returns the same URL while that URL works.
+
         Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
@@ -1103,6 +1105,9 @@ paths:
         A channel's owner and admins can post texts and files to it. Posts support neither replies, mentions nor most other options.
 
         An album that is interrupted gets 504. Repeat the request with the same `Idempotency-Key` to send the remaining items.
+
+        Messages that wait for the account's pace leave in order of arrival, and ahead of the outbox. The outbox gets one turn after three
+        or more direct sends in a row.
 
         Required scope: `send`.
       parameters:
@@ -1517,6 +1522,8 @@ paths:
       description: |-
         Returns a batch's progress and results. They are counted on request from the stored items and events, so poll a large batch rarely.
 
+        After 504 `BATCH_NOT_COUNTED`, use `since` or the CSV report.
+
         Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
@@ -1704,6 +1711,8 @@ paths:
       description: |-
         Replaces the text or caption of a message that the account sent in the last 15 minutes.
 
+        Forwarded and view-once messages, messages with reply buttons, and whole albums can't be edited.
+
         Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
@@ -1811,6 +1820,9 @@ paths:
       description: |-
         Sends a copy of a stored text, file, location or contact card to another chat. Phones label the copy as forwarded, unless the
         account wrote the original. Polls, live locations, view-once messages and business messages can't be forwarded.
+
+        The copy has the original's current text, link preview, file and caption, but not its quote or mentions. Its file isn't converted,
+        and keeps its metadata. Forward an album one item at a time.
 
         Required scopes: `read` and `send`.
       parameters:
@@ -2116,6 +2128,9 @@ paths:
         Returns the file attached to a message. Supports `Range` and `If-None-Match`. WhatsApp keeps files for about 30 days. After that,
         the node asks the account's phone to upload the file again, which requires the phone to be online.
 
+        Any node serves the file. It downloads it through the account's proxy, if there is one, verifies it, and caches it
+        (`--media-cache`).
+
         Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
@@ -2249,6 +2264,12 @@ paths:
         Asks the account's phone for up to 50 older messages of a chat. They arrive as events with `history` and `offline` set, followed
         by `chat.history`. If the phone doesn't answer, no event follows. An account can have one unanswered request at a time; for a
         minute, another one gets `HISTORY_PENDING`.
+
+        After every ten unanswered requests in a row, the wait is two hours. A late answer is still imported within
+        `--idempotency-retention`. From about 90% of the account's storage limit, the request gets `ACCOUNT_STORAGE_FULL`.
+
+        The phone can't start at a message from a linked device, so 50 of those in a row end the history. Requested messages don't count as
+        unread or as answers to `choices`, and their retention starts at the import.
 
         Required scope: `send`.
       parameters:
@@ -2481,6 +2502,8 @@ paths:
         Checks whether up to 50 phone numbers are on WhatsApp. An invalid number gets an `error` in its result and doesn't fail the request.
         Lookups of new numbers count toward a daily limit.
 
+        An account remembers a number that exists for 7 days, and one that doesn't for an hour.
+
         Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
@@ -2601,6 +2624,8 @@ paths:
         Creates a community, or a group with its first members. Check `results` for people who couldn't be added. A retry with the same
         `Idempotency-Key` returns the existing group in its current state.
 
+        It is unconfirmed whether WhatsApp recognizes the retry of a community. After a 504, check `GET /groups?refresh=true` first.
+
         Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
@@ -2716,6 +2741,8 @@ paths:
       description: |-
         Updates the fields that you pass. Each field is a separate request to WhatsApp. If one fails, the error's `applied` lists the fields
         that were already changed.
+
+        WhatsApp refuses changes of `announce` and `members_can_add` in a community and in its announcement group.
 
         Required scope: `send`.
       parameters:
@@ -3337,6 +3364,9 @@ paths:
         Creates a public channel that the account owns, and accepts WhatsApp's terms for channels on its behalf. A retry with the same
         `Idempotency-Key` returns the existing channel in its current state. To post, pass the channel's `id` as `to` in `POST /send`.
 
+        If the first attempt's result was lost, a retry finds the channel by its name. After a 504, retry until you get another status
+        before you create a second channel with that name.
+
         Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
@@ -3613,6 +3643,9 @@ paths:
       description: |-
         Returns the account's address book and everyone who has written to it, in order of address. With `q`, a page can be short or empty,
         so continue until `next_cursor` is `null`. If `q` is a JID, the list has only that person.
+
+        The list is incomplete for the first seconds after a link. An address book of over 16 MiB gets 409 `APP_STATE_TOO_LARGE`. In that
+        case, delete contacts on the phone, and restart the account.
 
         Required scope: `read`.
       parameters:
@@ -4657,6 +4690,9 @@ paths:
         Returns the chats that have a stored message, most recently active first. Each chat appears once. Continue until `next_cursor` is
         `null`.
 
+        A page ends at 8 MiB, or once `q` has been compared with 50,000 chats. Clearing or deleting a chat, or blocking the person, resets
+        `unread`.
+
         Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
@@ -4767,6 +4803,9 @@ paths:
       description: |-
         Updates the fields that you pass. At most 3 chats can be pinned (`PIN_LIMIT`). If a later step fails, the error's `applied` lists
         the fields that were already changed.
+
+        A `chat.update` event may repeat a value that the chat already had. There is none when a mute expires or the timer changes. Unpin
+        the chat of a person whose data you have deleted, because the node no longer counts it toward the limit.
 
         Required scope: `send`.
       parameters:
@@ -4975,6 +5014,8 @@ paths:
       description: |-
         Returns the account's labels, in the order in which its phone shows them.
 
+        Ignore a `chat.label` event whose `label_id` isn't listed.
+
         Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
@@ -5004,6 +5045,8 @@ paths:
       summary: Create a label
       description: |-
         Creates a label. An account can have 20 (`LABEL_LIMIT`), each with a different name (`LABEL_EXISTS`).
+
+        Each device numbers its own labels. One that is created on an offline phone may get the same ID, and one then replaces the other.
 
         Required scope: `send`.
       parameters:
@@ -5147,6 +5190,8 @@ paths:
         Returns a chat's stored messages, newest first, with their edits, reactions and delivery status. A page of very large messages is
         shorter than `limit`, so continue until `next_cursor` is `null`.
 
+        A message reflects its latest 2,000 changes. Deletions and edits take precedence over reactions and votes.
+
         Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
@@ -5238,6 +5283,13 @@ paths:
         Returns the messages of all chats that match every given parameter, newest first. The order, `since` and `until` use the time at
         which a message was stored, or the `timestamp` of an imported message. A page can be short or empty, so continue until
         `next_cursor` is `null`.
+
+        Punctuation separates words, and so does a change between letters and digits. Words that aren't separated by a space in `q` must
+        follow each other. A number never matches a part of a group of digits: `55550100` finds "+54 11 5555-0100", but not "541155550100".
+        Digits of all scripts are equal, and Arabic words match with or without their article.
+
+        An edited message is found by its latest text. Quotes and deleted messages match no word. A request checks at most 10,000 messages,
+        or about 8 MB of them.
 
         Required scope: `read`.
       parameters:
@@ -5812,6 +5864,9 @@ paths:
       summary: Get an account's status (legacy)
       description: |-
         Returns the account's state and a recommended action, and starts the account if necessary. Use `GET /session` in new code.
+
+        The request waits up to 2 seconds for an account that has just started or lost its connection, so that a move between nodes doesn't
+        look like an outage.
 
         Required scope: `read`.
       parameters:
@@ -8737,9 +8792,16 @@ components:
         username: {type: [string, "null"]}
     Convert:
       type: [boolean, "null"]
-      description: >-
+      description: |-
         By default, a file is converted only if phones can't play it. `true` also re-encodes HEVC video as H.264. `false` sends the bytes
         unchanged, including their metadata.
+
+        An image becomes a JPEG of up to 2,560 pixels per side, and a sticker a WebP of 512 pixels and up to 10 seconds. A voice note
+        becomes mono Opus at 16 kHz, and audio AAC in M4A. A video becomes an MP4 with H.264 and AAC, of up to 1,280 pixels (640 for a video
+        note) and 30 frames per second. If its codecs already fit, only its container is rewritten.
+
+        A conversion gets 415 after 200 seconds of CPU time for a video or a long recording, or 30 seconds for anything else. A truncated
+        MP3, WAV, WebM or GIF may be accepted, and the recipient gets the part that plays.
     CreatedGroup:
       allOf:
         - {$ref: "#/components/schemas/Group"}
@@ -9303,7 +9365,11 @@ components:
         expires_at: {type: [string, "null"], format: date-time}
     LinkPreview:
       type: object
-      description: A link preview. With `title`, the node builds it from these fields and doesn't fetch the link's page.
+      description: |-
+        A link preview. With `title`, the node builds it from these fields and doesn't fetch the link's page.
+
+        Otherwise, it reads Open Graph tags, Twitter card tags or HTML from the page's first 1 MiB, without running scripts. A picture can
+        have 10 MB, and makes a large preview if it is at least 300 pixels wide. Previews are cached for 10 minutes, and failures for 2.
       additionalProperties: false
       properties:
         url:
@@ -9583,7 +9649,8 @@ components:
         expires_at: {type: string, format: date-time}
         waiting_for:
           type: [string, "null"]
-          description: Why an unfinished item hasn't been sent yet. `account` means that the account isn't `READY`, or is recovering a gap.
+          description: >-
+            Why an unfinished item hasn't been sent yet. `account` means that the account isn't `READY`, is suspended, or is recovering a gap.
           enum: [send_at, account, pace, sending_hours, new_chat_limit, restriction, retry, paused, null]
         message_id: {type: [string, "null"], description: "The message's ID, from the time that the item is `sending`."}
         error:
