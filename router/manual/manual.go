@@ -41,6 +41,16 @@ var books = []book{
 	{"Operator's manual", "deploy/docs/", "operator/", operatordocs.Files},
 }
 
+// mergedPages keeps the names of former pages working.
+var mergedPages = map[string]string{
+	"cloud-api-clients.md":   "cloud-api.md",
+	"cloud-api-reference.md": "cloud-api.md",
+	"communities.md":         "groups.md",
+	"conversion.md":          "files.md",
+	"forwarding.md":          "sending.md",
+	"phone-sync.md":          "chat-settings.md",
+}
+
 // file is a page, a picture or an example program.
 type file struct {
 	book *book

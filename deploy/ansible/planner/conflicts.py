@@ -41,7 +41,7 @@ def check_layout(cluster: Cluster, name: str, survey: Survey) -> Iterable[str]:
         yield "This cluster has no Patroni. First follow deploy/docs/postgres.md#adopt-patroni."
 
     if "tls-cert-file" not in survey.settings:
-        yield "This cluster's nodes have no TLS. First follow .github/UPGRADING-0.x.md#from-05."
+        yield "This cluster's nodes have no TLS. First follow deploy/docs/old-upgrades.md#from-05."
     if BUCKET_CONFIG in survey.texts and not cluster.backup:
         yield f"The cluster has backups, but the inventory lacks them. Copy the values of {BUCKET_CONFIG} to backup."
     if survey.acme_server and not cluster.acme_server:
