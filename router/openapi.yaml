@@ -7827,6 +7827,7 @@ components:
         history_messages: {type: integer, description: Absent if it is 0.}
         mark_read: {type: boolean, description: Absent if it is off.}
         resume_bot: {type: boolean, description: Absent if it is off.}
+        language: {type: string, description: "Absent if none was chosen, which means `en`."}
     ChatwootSettings:
       type: [object, "null"]
       description: >-
@@ -7845,6 +7846,10 @@ components:
           maximum: 200
         mark_read: {type: [boolean, "null"], description: Whether an agent's answer sends read receipts.}
         resume_bot: {type: [boolean, "null"], description: Whether resolving a conversation hands its chat back to the bot.}
+        language:
+          type: [string, "null"]
+          enum: [en, es, pt, null]
+          description: The language of the notes and the causes of failures that agents see. A new bridge uses `en` by default.
     WebhookGroups:
       type: [string, "null"]
       enum: [all, addressed, null]

@@ -12,6 +12,8 @@ type Chatwoot struct {
 	MarkRead        bool `json:"mark_read,omitempty"`        // an agent's answer sends read receipts
 	ResumeBot       bool `json:"resume_bot,omitempty"`       // resolving a conversation ends the bot's pause
 
+	Language string `json:"language,omitempty"` // of the texts for agents: en, es or pt; empty means en
+
 	// These come from the inbox.
 	Identifier string `json:"identifier"`
 	Secret     string `json:"secret"`    // signs callbacks; empty if this version of Chatwoot doesn't

@@ -1,6 +1,8 @@
 package chatwoot
 
 import (
+	"fmt"
+
 	"session-manager/node/account"
 	"session-manager/node/codes"
 )
@@ -39,10 +41,11 @@ var failureCauses = map[string]string{
 	codes.SessionNotFound.Name:     "The inbox isn't connected to a WhatsApp number. Tell your administrator.",
 }
 
-// CauseOf explains an error code to an agent.
-func CauseOf(code string) string {
+// CauseOf explains an error code to the agents of a bridge.
+func CauseOf(w *account.Webhook, code string) string {
+	c := client{webhook: w}
 	if cause, ok := failureCauses[code]; ok {
-		return cause
+		return c.translate(cause)
 	}
-	return "The message wasn't sent. If a retry fails too, give your administrator the code " + code + "."
+	return fmt.Sprintf(c.translate("The message wasn't sent. If a retry fails too, give your administrator the code %s."), code)
 }

@@ -38,14 +38,14 @@ func (c client) compose(ctx context.Context, e *account.Event, m *payload.Messag
 	case account.EventMessage, account.EventSent:
 		err = c.describeMessage(ctx, e, m, d)
 	case account.EventUndecryptable:
-		d.content = "[A message can't be read here. If it doesn't follow in a moment, open it on the phone.]"
+		d.content = c.translate("[A message can't be read here. If it doesn't follow in a moment, open it on the phone.]")
 	case account.EventCallEnded:
-		err = describeCall(e, d)
+		err = c.describeCall(e, d)
 	case account.EventVote:
 		if m.FromMe {
 			return nil, nil
 		}
-		d.content = describeVote(m)
+		d.content = c.describeVote(m)
 	default:
 		d.kind = note
 		d.content, err = c.describeChange(ctx, e.Name, m)
@@ -60,7 +60,7 @@ func (c client) compose(ctx context.Context, e *account.Event, m *payload.Messag
 	}
 
 	if m.Group && d.kind == incoming {
-		d.author = "**" + authorOf(m) + ":** "
+		d.author = "**" + c.authorOf(m) + ":** "
 	}
 	return d, err
 }
@@ -90,18 +90,18 @@ func (c client) describeMessage(ctx context.Context, e *account.Event, m *payloa
 }
 
 // describeCall completes the draft of a call. Its caller waits for an agent, unless someone has picked up.
-func describeCall(e *account.Event, d *draft) error {
+func (c client) describeCall(e *account.Event, d *draft) error {
 	var call struct {
 		Video  bool            `json:"video"`
 		Reason payload.CallEnd `json:"reason"`
 	}
 	err := json.Unmarshal(e.Payload, &call)
 
-	name := "Voice call"
+	name := c.translate("Voice call")
 	if call.Video {
-		name = "Video call"
+		name = c.translate("Video call")
 	}
-	d.content = fmt.Sprintf("[%s, %s]", name, call.Reason)
+	d.content = fmt.Sprintf("[%s, %s]", name, c.translate(string(call.Reason)))
 	if call.Reason == payload.CallAnswered {
 		d.kind = note
 		d.mayOpen = false
@@ -109,14 +109,14 @@ func describeCall(e *account.Event, d *draft) error {
 	return err
 }
 
-func describeVote(m *payload.Message) string {
+func (c client) describeVote(m *payload.Message) string {
 	switch {
 	case len(m.Options) > 0:
-		return literal("[Vote: " + strings.Join(m.Options, ", ") + "]")
+		return literal(fmt.Sprintf(c.translate("[Vote: %s]"), strings.Join(m.Options, ", ")))
 	case m.Votes != nil && len(m.Votes) == 0:
-		return "[Vote withdrawn]"
+		return c.translate("[Vote withdrawn]")
 	}
-	return "[A vote that only the phone can show]"
+	return c.translate("[A vote that only the phone can show]")
 }
 
 // findOriginal returns the record of an earlier message in the same chat, or the zero value.
@@ -146,9 +146,9 @@ func (c client) openFile(ctx context.Context, m *payload.Message, tries int) (fi
 
 	switch {
 	case errors.Is(err, account.ErrFileTooLarge):
-		return nil, fileProblem(m, "is too large for Chatwoot"), nil
+		return nil, c.fileProblem(m, c.translate("is too large for Chatwoot")), nil
 	case errors.Is(err, account.ErrFileGone), errors.Is(err, account.ErrNoFile), err != nil && tries >= fileTries:
-		return nil, fileProblem(m, "can't be downloaded"), nil
+		return nil, c.fileProblem(m, c.translate("can't be downloaded")), nil
 	case err != nil:
 		return nil, "", fmt.Errorf("%w: %w", ErrDownload, err)
 	}
@@ -162,8 +162,9 @@ func (c client) openFile(ctx context.Context, m *payload.Message, tries int) (fi
 }
 
 // fileProblem returns the line that takes the place of a message's file.
-func fileProblem(m *payload.Message, problem string) string {
-	return literal("[This " + strings.TrimSpace(m.Type+" "+textOf(m.Media.Filename)) + " " + problem + ". Open it on the phone.]")
+func (c client) fileProblem(m *payload.Message, problem string) string {
+	file := strings.TrimSpace(c.translate(m.Type) + " " + textOf(m.Media.Filename))
+	return literal(fmt.Sprintf(c.translate("[This %s %s. Open it on the phone.]"), file, problem))
 }
 
 // extensionOf returns the usual extension for a media type. Chatwoot's player needs .ogg for a voice note.
@@ -179,21 +180,21 @@ func (c client) describeChange(ctx context.Context, event string, m *payload.Mes
 	case event == account.EventEdited:
 		display := payload.Display{Message: *m, OmitFile: true, OmitQuote: true}
 		err := c.Accounts.CompleteDisplays(ctx, c.cliente(), &display)
-		return authorOf(m) + " edited a message:\n\n" + toMarkdown(display.Text()), err
+		return fmt.Sprintf(c.translate("%s edited a message:"), c.authorOf(m)) + "\n\n" + toMarkdown(display.Text()), err
 	case event == account.EventRevoked:
-		return authorOf(m) + " deleted this message.", nil
+		return fmt.Sprintf(c.translate("%s deleted this message."), c.authorOf(m)), nil
 	case textOf(m.Emoji) == "":
-		return authorOf(m) + " removed a reaction.", nil
+		return fmt.Sprintf(c.translate("%s removed a reaction."), c.authorOf(m)), nil
 	}
-	return authorOf(m) + " reacted with " + literal(*m.Emoji), nil
+	return fmt.Sprintf(c.translate("%s reacted with %s"), c.authorOf(m), literal(*m.Emoji)), nil
 }
 
 // authorOf names the sender in Markdown. People choose their own names, so the number is added in a group.
-func authorOf(m *payload.Message) string {
+func (c client) authorOf(m *payload.Message) string {
 	from := displayAddress(cmp.Or(m.Author().Chat().JID(), m.From))
 	switch name := literal(textOf(m.Name)); {
 	case m.FromMe:
-		return "This account"
+		return c.translate("This account")
 	case name == "":
 		return from
 	case m.Group:

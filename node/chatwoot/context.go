@@ -46,7 +46,7 @@ func (c client) addContext(ctx context.Context, e *account.Event, m *payload.Mes
 	}
 	earlier, err := c.unseenMessages(ctx, e, m, history, withheld)
 	if err == nil && len(earlier) > 0 {
-		err = c.postNote(ctx, e.ID+" context", m.Chat, &draft{conversation: conversation, content: transcript(earlier)})
+		err = c.postNote(ctx, e.ID+" context", m.Chat, &draft{conversation: conversation, content: c.transcript(earlier)})
 	}
 	if err != nil {
 		return err
@@ -88,7 +88,7 @@ func (c client) unseenMessages(
 }
 
 // transcript returns the note for messages that are sorted newest first. If they don't fit, it omits the oldest.
-func transcript(messages []earlierMessage) string {
+func (c client) transcript(messages []earlierMessage) string {
 	var paragraphs []string
 	var size int
 	for _, m := range messages {
@@ -96,7 +96,7 @@ func transcript(messages []earlierMessage) string {
 		if len(text) < len(m.DisplayText) {
 			text += "…"
 		}
-		paragraph := fmt.Sprintf("**%s**, %s:\n%s", authorOf(&m.Message), timeOf(&m.Message), toMarkdown(text))
+		paragraph := fmt.Sprintf("**%s**, %s:\n%s", c.authorOf(&m.Message), c.timeOf(&m.Message), toMarkdown(text))
 
 		if size += len(escape(strings.ReplaceAll(paragraph, "`", " "))); size > maxNote { // without code, escaping adds the most
 			break
@@ -105,7 +105,7 @@ func transcript(messages []earlierMessage) string {
 	}
 
 	slices.Reverse(paragraphs)
-	return "Earlier in this chat:\n\n" + strings.Join(paragraphs, "\n\n")
+	return c.translate("Earlier in this chat:") + "\n\n" + strings.Join(paragraphs, "\n\n")
 }
 
 // describeDelay returns a line with the time of a missed message if Chatwoot already shows a newer one, and otherwise "". Chatwoot dates
@@ -132,13 +132,13 @@ func (c client) describeDelay(ctx context.Context, e *account.Event, m *payload.
 		case err != nil:
 			return "", err
 		case posted.ID != 0:
-			return "[Arrived late, written " + timeOf(m) + "]", nil
+			return fmt.Sprintf(c.translate("[Arrived late, written %s]"), c.timeOf(m)), nil
 		}
 	}
 	return "", nil
 }
 
-func timeOf(m *payload.Message) string {
+func (c client) timeOf(m *payload.Message) string {
 	at, _ := time.Parse(time.RFC3339, m.At) // formatted by package payload
-	return at.Format("2 Jan 2006 15:04 MST")
+	return at.Format(c.translate("2 Jan 2006 15:04 MST"))
 }

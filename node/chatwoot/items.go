@@ -70,9 +70,9 @@ func (c client) reportItem(ctx context.Context, e *account.Event) error {
 		return err
 	}
 	if e.Name == account.EventOutboxCanceled {
-		return c.report(ctx, part, account.AckError, causeCanceled)
+		return c.report(ctx, part, account.AckError, c.translate(causeCanceled))
 	}
-	return c.report(ctx, part, account.AckError, CauseOf(item.Error.Code))
+	return c.report(ctx, part, account.AckError, CauseOf(c.webhook, item.Error.Code))
 }
 
 // explainWait posts a note about a message that still waits. Chatwoot has no status for that, and shows the message as sent.
@@ -82,7 +82,8 @@ func (c client) explainWait(ctx context.Context, part account.ChatwootMessage) e
 		return err
 	}
 
-	text := "This message hasn't been sent yet, because " + waitCauses[reason] + ". It will show as failed if it can't leave within an hour."
+	format := c.translate("This message hasn't been sent yet, because %s. It will show as failed if it can't leave within an hour.")
+	text := fmt.Sprintf(format, c.translate(waitCauses[reason]))
 	key := fmt.Sprintf("wait %d attempt %d", part.ID, part.Attempt) // the parts share a note
 	return c.postNote(ctx, key, part.Chat, &draft{conversation: part.Conversation, refersTo: part, content: text})
 }

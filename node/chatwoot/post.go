@@ -134,9 +134,9 @@ func (c client) placeAndAttempt(ctx context.Context, record *account.ChatwootMes
 	err := c.attempt(ctx, record, d)
 	switch status := statusOf(err); {
 	case d.file != nil && status == http.StatusRequestEntityTooLarge: // from a proxy
-		d.problem = fileProblem(m, "is too large for Chatwoot")
+		d.problem = c.fileProblem(m, c.translate("is too large for Chatwoot"))
 	case d.file != nil && status == http.StatusUnprocessableEntity:
-		d.problem = fileProblem(m, "was rejected by Chatwoot")
+		d.problem = c.fileProblem(m, c.translate("was rejected by Chatwoot"))
 	default:
 		return err
 	}

@@ -26,7 +26,7 @@ func (c client) reportRejectedChange(ctx context.Context, id string) error {
 	}
 
 	d := &draft{conversation: notes[0].Conversation, refersTo: notes[0], whatsAppID: id}
-	d.content = "WhatsApp rejected this change, so the message is unchanged."
+	d.content = c.translate("WhatsApp rejected this change, so the message is unchanged.")
 	return c.postNote(ctx, id+rejectedSuffix, notes[0].Chat, d)
 }
 
@@ -36,7 +36,7 @@ func (c client) reportRetriedChange(ctx context.Context, rejection account.Chatw
 		return nil
 	}
 
-	d := &draft{conversation: rejection.Conversation, refersTo: rejection, content: "A retry has delivered this change."}
+	d := &draft{conversation: rejection.Conversation, refersTo: rejection, content: c.translate("A retry has delivered this change.")}
 	return c.postNote(ctx, rejection.WhatsAppID+deliveredSuffix, rejection.Chat, d)
 }
 
@@ -58,6 +58,6 @@ func (c client) reportFailedDeletion(ctx context.Context, item string) error {
 		return err
 	}
 
-	const text = "A message that was deleted here couldn't be deleted on WhatsApp. Delete it on the phone."
+	text := c.translate("A message that was deleted here couldn't be deleted on WhatsApp. Delete it on the phone.")
 	return c.postNote(ctx, item+rejectedSuffix, record.Chat, &draft{conversation: record.Conversation, content: text})
 }

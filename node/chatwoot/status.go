@@ -56,7 +56,7 @@ func (c client) reportAck(ctx context.Context, e *account.Event) error {
 		case receipt.Ack > record.Ack:
 			err = c.report(ctx, record, receipt.Ack, "")
 		case receipt.Ack == account.AckError && !record.IsPart(): // the outbox may retry a part, and reports when it gives up
-			err = c.report(ctx, record, receipt.Ack, "WhatsApp rejected the message.")
+			err = c.report(ctx, record, receipt.Ack, c.translate("WhatsApp rejected the message."))
 		}
 		if err != nil {
 			return err
@@ -96,16 +96,16 @@ func (b *Bridge) SetStatus(ctx context.Context, w *account.Webhook, conversation
 func (c client) setStatus(ctx context.Context, conversation, id int64, status, cause string) error {
 	fields := object{"status": status}
 	if status == statusFailed {
-		fields["external_error"] = cmp.Or(cause, "The message was not delivered.")
+		fields["external_error"] = cmp.Or(cause, c.translate("The message was not delivered."))
 	}
 
 	err := c.call(ctx, http.MethodPatch, c.inAccount("/conversations/%d/messages/%d", conversation, id), fields, nil)
 	return ignoreDeleted(err)
 }
 
-// Fail marks a message as failed, with a cause that the agent sees.
+// Fail marks a message as failed, with a cause that the agent sees. It translates a cause that is in English.
 func (b *Bridge) Fail(ctx context.Context, w *account.Webhook, conversation, id int64, cause string) error {
-	return b.SetStatus(ctx, w, conversation, id, statusFailed, cause)
+	return b.SetStatus(ctx, w, conversation, id, statusFailed, client{webhook: w}.translate(cause))
 }
 
 // Status returns the status that Chatwoot shows for a message, or "" if it has been deleted.

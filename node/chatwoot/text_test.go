@@ -58,7 +58,7 @@ func TestTranscriptKeepsTheNewestThatFit(t *testing.T) {
 		messages = append(messages, earlierMessage{DisplayText: strings.Repeat("{{", 30_000)})
 	}
 
-	got := escape(transcript(messages))
+	got := escape(english.transcript(messages))
 	if n := utf8.RuneCountInString(got); n > 150_000 || !strings.HasSuffix(got, "the newest") {
 		t.Errorf("the note has %d characters, and ends with %q", n, got[len(got)-20:])
 	}
@@ -68,9 +68,9 @@ func TestNamesAndOptionsStayLiteral(t *testing.T) {
 	text := "[a](b)\n*c*"
 	m := &payload.Message{Name: &text, Emoji: &text, Options: []string{text}}
 	m.Media = &payload.Media{Filename: &text}
-	reaction, _ := client{}.describeChange(t.Context(), account.EventReaction, m)
+	reaction, _ := english.describeChange(t.Context(), account.EventReaction, m)
 
-	for _, got := range []string{authorOf(m), describeVote(m), fileProblem(m, "is gone"), reaction} {
+	for _, got := range []string{english.authorOf(m), english.describeVote(m), english.fileProblem(m, "is gone"), reaction} {
 		if !strings.Contains(got, `[a]\(b) \*c\*`) || strings.Contains(got, "](") {
 			t.Errorf("got %q", got)
 		}

@@ -17,6 +17,7 @@ type chatwootParams struct {
 	InboxID   int64  `json:"inbox_id"`
 	Token     string `json:"token"`
 	Replace   bool   `json:"replace"`
+	Language  string `json:"language"`
 
 	HistoryMessages *int  `json:"history_messages"`
 	MarkRead        *bool `json:"mark_read"`
@@ -38,15 +39,16 @@ func parseChatwoot(raw json.RawMessage) (*chatwootParams, error) {
 
 // chatwootBody is the field chatwoot of a response. It has none of the tokens.
 type chatwootBody struct {
-	AccountID       int64 `json:"account_id"`
-	InboxID         int64 `json:"inbox_id"`
-	HistoryMessages int   `json:"history_messages,omitempty"`
-	MarkRead        bool  `json:"mark_read,omitempty"`
-	ResumeBot       bool  `json:"resume_bot,omitempty"`
+	AccountID       int64  `json:"account_id"`
+	InboxID         int64  `json:"inbox_id"`
+	HistoryMessages int    `json:"history_messages,omitempty"`
+	MarkRead        bool   `json:"mark_read,omitempty"`
+	ResumeBot       bool   `json:"resume_bot,omitempty"`
+	Language        string `json:"language,omitempty"`
 }
 
 func chatwootBodyOf(c *account.Chatwoot) chatwootBody {
-	return chatwootBody{c.AccountID, c.InboxID, c.HistoryMessages, c.MarkRead, c.ResumeBot}
+	return chatwootBody{c.AccountID, c.InboxID, c.HistoryMessages, c.MarkRead, c.ResumeBot, c.Language}
 }
 
 // badSignature is the reason of a bridge that rejects its callbacks.
@@ -85,6 +87,7 @@ func (p *webhookParams) applyChatwoot(w *account.Webhook, oldURL string) {
 		c.HistoryMessages = *cmp.Or(in.HistoryMessages, &c.HistoryMessages)
 		c.MarkRead = *cmp.Or(in.MarkRead, &c.MarkRead)
 		c.ResumeBot = *cmp.Or(in.ResumeBot, &c.ResumeBot)
+		c.Language = cmp.Or(in.Language, c.Language)
 		c.Setup = &account.ChatwootSetup{Replace: in.Replace}
 	}
 }

@@ -96,6 +96,8 @@ func validateChatwoot(w, old *account.Webhook) error {
 		return invalid("chatwoot: account_id and inbox_id can't be changed; create a new bridge and delete this one")
 	case c.HistoryMessages < 0 || c.HistoryMessages > account.MaxChatwootHistory:
 		return invalid("chatwoot: history_messages must be between 0 and %d", account.MaxChatwootHistory)
+	case !slices.Contains([]string{"", "en", "es", "pt"}, c.Language):
+		return invalid("chatwoot: language must be en, es or pt")
 	case !slices.Equal(w.Events, []string{"*"}) || w.UnlessBotPaused:
 		return invalid("format chatwoot chooses its own events, so omit events and unless_bot_paused")
 	}

@@ -41,7 +41,7 @@ func (c *callback) queue(ctx context.Context, failed []account.ChatwootMessage) 
 	if errors.Is(err, account.ErrOutboxFull) || errors.Is(err, account.ErrStorageFull) || errors.Is(err, account.ErrNoAccount) ||
 		errors.Is(err, account.ErrAccountSuspended) {
 		code, _ := codes.Of(err)
-		return c.bridge.Fail(ctx, c.webhook, c.Conversation.ID, c.ID, chatwoot.CauseOf(code.Name))
+		return c.bridge.Fail(ctx, c.webhook, c.Conversation.ID, c.ID, chatwoot.CauseOf(c.webhook, code.Name))
 	}
 	return err
 }
