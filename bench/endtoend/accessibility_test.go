@@ -47,6 +47,18 @@ type accessibleView struct {
 	act func(b browser)
 }
 
+// open leads from the sign-in form to the view.
+func (v accessibleView) open(b browser, ops *cluster.Client) {
+	if v.prepare != nil {
+		v.prepare(b, ops)
+	}
+	b.signIn(ops.APIKey)
+	b.run(chromedp.WaitVisible(v.visible))
+	if v.act != nil {
+		v.act(b)
+	}
+}
+
 var accessibleViews = []accessibleView{
 	{name: "accounts", fragment: "#/accounts", visible: "#accounts a"},
 	{name: "search", fragment: "#/search?q=5491100000001", visible: "#findings a", prepare: prepareOutbox},
@@ -223,16 +235,7 @@ func TestConsoleIsAccessible(t *testing.T) {
 	}
 	run("sign-in", "/", func(b browser) { b.run(chromedp.WaitVisible("#key")) })
 	for _, v := range accessibleViews {
-		run(v.name, "/"+v.fragment, func(b browser) {
-			if v.prepare != nil {
-				v.prepare(b, ops)
-			}
-			b.signIn(ops.APIKey)
-			b.run(chromedp.WaitVisible(v.visible))
-			if v.act != nil {
-				v.act(b)
-			}
-		})
+		run(v.name, "/"+v.fragment, func(b browser) { v.open(b, ops) })
 	}
 	link := f.doAs(f.Nodes()[0], ops.APIKey, "POST /session/link", "", "X-Cliente-Id: 91").URL
 	run("linking page with a QR code", link, func(b browser) { b.run(chromedp.WaitVisible("#qr")) })

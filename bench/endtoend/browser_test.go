@@ -65,6 +65,8 @@ func (c *sharedChromium) close() {
 type browser struct {
 	*fixture
 	ctx context.Context
+
+	isTranslated bool // the console isn't in English
 }
 
 // browse opens a page of a node. A script error or a security violation fails the test.
@@ -97,7 +99,7 @@ func (f *fixture) openTab(parent context.Context, url string, options ...chromed
 		}
 	}))
 	f.must(chromedp.Do(ctx, chromedp.Navigate(url))) // the tab lives as long as the context of the first step
-	return browser{f, ctx}
+	return browser{fixture: f, ctx: ctx}
 }
 
 // run performs the steps. If they fail or time out, it reports what the page shows.
@@ -114,13 +116,13 @@ func (b browser) run(steps ...chromedp.Action[chromedp.Void]) {
 // waitText waits until the element with the given ID contains text.
 func (b browser) waitText(id, text string) {
 	b.t.Helper()
-	b.run(chromedp.WaitVisible(fmt.Sprintf(`//*[@id=%q]/descendant-or-self::*[contains(., %q)]`, id, text)))
+	b.run(chromedp.WaitVisible(fmt.Sprintf(`//*[@id=%q]/descendant-or-self::*[contains(., %q)]`, id, b.translate(text))))
 }
 
 // clickButton clicks the button with the given label inside container, which is an XPath step.
 func (b browser) clickButton(container, label string) {
 	b.t.Helper()
-	b.run(chromedp.Click(fmt.Sprintf(`//%s//button[.=%q]`, container, label)))
+	b.run(chromedp.Click(fmt.Sprintf(`//%s//button[.=%q]`, container, b.translate(label))))
 }
 
 // chooseFromMenu opens the menu inside container, which is an XPath step, and clicks the item with the given label.

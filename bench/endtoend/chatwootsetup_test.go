@@ -174,10 +174,10 @@ func TestConsoleSetsUpAChatwootBridge(t *testing.T) {
 	b.clickButton("dialog", "Connect")
 	b.waitText("chatwoot-form", "check that the token")
 
-	b.run(chromedp.SendKeys("dialog [name=token]", "token"))
+	b.run(chromedp.SendKeys("dialog [name=token]", "token"), chromedp.SetValue("dialog [name=language]", "pt"))
 	b.clickButton("dialog", "Connect")
 	b.waitText("webhooks", "Chatwoot inbox 1")
-	f.waitBody(f.c, "/webhooks", `"mark_read":true,"resume_bot":true`)
+	f.waitBody(f.c, "/webhooks", `"mark_read":true,"resume_bot":true,"language":"pt"`)
 }
 
 // rollBackWithChatwoot bridges a conversation, runs release 0.4 alone, and upgrades.

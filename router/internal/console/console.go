@@ -1,7 +1,7 @@
 // Package console embeds the web console at / and the API reference at /docs. Both use only the public API.
 //
 // The console is a Preact application without a build step. page.html loads shell/, which signs the user in and routes the URL to an
-// area, such as inbox/. An area is a directory with an index.js, its styles, and its Spanish texts in es.js. lib/ holds what the areas
+// area, such as inbox/. An area is a directory with an index.js, its styles, and texts in es.js and pt.js. lib/ holds what the areas
 // share, base.css the design tokens, sheets/ the spreadsheet reader, and thirdparty/ the copies of libraries. docs/ is the page around
 // Swagger UI, which comes from a Go module, and has the manual's styles and search.
 package console

@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,6 +21,8 @@ var (
 	translation = regexp.MustCompile(literal + `:\s+` + literal)
 	placeholder = regexp.MustCompile(`\{\w+}`)
 )
+
+var translationFiles = []string{"es.js", "pt.js"}
 
 func source(t *testing.T, name string) string {
 	t.Helper()
@@ -59,9 +62,15 @@ func textsOf(t *testing.T, dir string) map[string]bool {
 }
 
 // Each directory translates exactly the texts that it uses. The browser merges all translations, so they must agree.
-func TestAllTextsHaveSpanishTranslations(t *testing.T) {
+func TestAllTextsAreTranslated(t *testing.T) {
+	for _, file := range translationFiles {
+		t.Run(file, func(t *testing.T) { checkTranslations(t, file) })
+	}
+}
+
+func checkTranslations(t *testing.T, file string) {
 	placeholders := func(text string) []string { return slices.Sorted(slices.Values(placeholder.FindAllString(text, -1))) }
-	type entry struct{ dir, spanish string }
+	type entry struct{ dir, translated string }
 	merged := make(map[string]entry)
 	for _, index := range append(glob(t, "*/index.js"), "lib/ui.js", "sheets/read.js") {
 		dir := path.Dir(index)
@@ -69,22 +78,50 @@ func TestAllTextsHaveSpanishTranslations(t *testing.T) {
 			t.Errorf("lib/i18n.js doesn't load the translations of %s", dir)
 		}
 		texts := textsOf(t, dir)
-		for _, m := range translation.FindAllStringSubmatch(source(t, dir+"/es.js"), -1) {
-			english, spanish := m[1], m[2]
+		for _, m := range translation.FindAllStringSubmatch(source(t, dir+"/"+file), -1) {
+			english, translated := m[1], m[2]
 			if !texts[english] {
 				t.Errorf("%s: %q is unused or translated twice", dir, english)
 			}
-			if !slices.Equal(placeholders(english), placeholders(spanish)) {
-				t.Errorf("%s: %q and %q have different placeholders", dir, english, spanish)
+			if !slices.Equal(placeholders(english), placeholders(translated)) {
+				t.Errorf("%s: %q and %q have different placeholders", dir, english, translated)
 			}
-			if other, ok := merged[english]; ok && other.spanish != spanish {
-				t.Errorf("%q is %q in %s, but %q in %s", english, other.spanish, other.dir, spanish, dir)
+			if other, ok := merged[english]; ok && other.translated != translated {
+				t.Errorf("%q is %q in %s, but %q in %s", english, other.translated, other.dir, translated, dir)
 			}
-			merged[english] = entry{dir, spanish}
+			merged[english] = entry{dir, translated}
 			delete(texts, english)
 		}
 		for english := range texts {
-			t.Errorf("%s: %q has no Spanish text", dir, english)
+			t.Errorf("%s: %q has no translation", dir, english)
+		}
+	}
+}
+
+// The console finds a reason by its wording, so a reworded one would silently stay in English.
+func TestReasonsMatchTheNodesWording(t *testing.T) {
+	var code []byte
+	for _, dir := range []string{
+		"node/account", "node/chatwoot", "node/codes", "node/events/webhook", "node/lib/netguard", "node/session", "node/session/internal/conn",
+		"node/session/internal/lifecycle", "node/store/webhooks", "router/admin", "router/keys", "cmd/session-manager/internal/app",
+	} {
+		names, _ := filepath.Glob("../../../" + dir + "/*.go") // the pattern is valid
+		for _, name := range slices.DeleteFunc(names, func(name string) bool { return strings.HasSuffix(name, "_test.go") }) {
+			text, err := os.ReadFile(name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			code = append(code, text...)
+		}
+	}
+	joined := regexp.MustCompile("\" \\+\\s+[\"`]").ReplaceAllString(string(code), "")
+
+	phrases, _, _ := strings.Cut(source(t, "lib/reasons.js"), "const systemPhrases")
+	for _, m := range textCall.FindAllStringSubmatch(phrases, -1) {
+		for _, part := range placeholder.Split(m[1], -1) {
+			if !strings.Contains(joined, part) {
+				t.Errorf("no node says %q", part)
+			}
 		}
 	}
 }
@@ -156,7 +193,7 @@ func TestPageIsSmall(t *testing.T) {
 	sizes := make(map[string]int) // by directory, in English
 	for _, name := range glob(t, "*/*.js") {
 		onDemand := path.Dir(name) == "thirdparty" && !strings.Contains(string(Page), name) // only loaded for a spreadsheet or a search
-		if path.Base(name) != "es.js" && !onDemand {
+		if !slices.Contains(translationFiles, path.Base(name)) && !onDemand {
 			sizes[path.Dir(name)] += len(source(t, name))
 		}
 	}

@@ -3,6 +3,7 @@ import {sentence} from "../lib/format.js";
 import {useLoad} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
+import {translateReason} from "../lib/reasons.js";
 import {Async, Badge, Button, toast} from "../lib/ui.js";
 
 /** @import {ChatDelivery as Delivery} from "#api" */
@@ -37,7 +38,9 @@ export function Deliveries({client, message}) {
         <${Badge} tone=${tone}>${label}<//><span class="grow break">${d.url || d.webhook_id}</span>
         ${d.state === "dead" && html`<${Button} small onClick=${() => resend(d)}>${t("Resend")}<//>`}
       </div>
-      <p class="muted break">${d.reason && `${sentence(d.reason)}. `}${isHeld ? t("The webhook is paused or disabled.") : text}</p>
+      <p class="muted break">
+        ${d.reason && `${sentence(translateReason(d.reason))}. `}${isHeld ? t("The webhook is paused or disabled.") : text}
+      </p>
     </li>`;
   }
 

@@ -1,6 +1,7 @@
 // Names, labels and advice for accounts and their states.
 import {formatDate, formatPhone, formatTime, sentence, withoutRoutes} from "./format.js";
 import {t} from "./i18n.js";
+import {translateReason} from "./reasons.js";
 
 /** @typedef {import("#api").Account} Account */
 /** @typedef {"ready" | "busy" | "link" | "trouble" | "stopped"} Kind */
@@ -55,7 +56,7 @@ const reasons = [
 
 /** reasonText words a node's reason for people. A rare one stays in English. @param {string} reason */
 export const reasonText = reason =>
-  reasons.find(([start]) => reason.startsWith(start))?.[1] ?? sentence(withoutRoutes(reason).replace(/^\d{3}: /, ""));
+  reasons.find(([start]) => reason.startsWith(start))?.[1] ?? sentence(withoutRoutes(translateReason(reason)).replace(/^\d{3}: /, ""));
 
 /** @param {string} until */
 export const banText = until => t("Banned until {time}", {time: formatTime(until)});

@@ -1,5 +1,15 @@
-// Localization. English texts are inline in the code, and each directory's es.js has their Spanish translations.
-export const language = navigator.language.toLowerCase().startsWith("es") ? "es" : "en";
+// Localization. English texts are inline in the code, and each directory's es.js and pt.js have a language model's translations.
+export const languages = new Map([["en", "English"], ["es", "Español"], ["pt", "Português (Brasil)"]]);
+
+const storageKey = "session-manager.language";
+const preferred = [localStorage.getItem(storageKey) ?? "", navigator.language.toLowerCase().split("-")[0]];
+export const language = preferred.find(code => languages.has(code)) ?? "en";
+
+/** setLanguage remembers a choice. It reloads the page, because modules translate their tables when they load. @param {string} code */
+export function setLanguage(code) {
+  localStorage.setItem(storageKey, code);
+  location.reload();
+}
 
 const directories = [
   "lib", "shell", "overview", "cluster", "accounts", "account", "inbox", "outbox", "batches", "optouts", "webhooks", "settings", "keys",
@@ -18,7 +28,7 @@ if (language !== "en") {
 
 /**
  * t translates a text and fills in its {placeholders}. The text must be a string literal, so that a test can find it. A suffix such as
- * "|scope" is never shown. It distinguishes texts that are the same in English but not in Spanish.
+ * "|scope" is never shown. It distinguishes texts that are the same in English but not in another language.
  * @param {string} text
  * @param {Record<string, string | number | null | undefined>} [values]
  */

@@ -6,6 +6,7 @@ import {formatCount, formatTime} from "../lib/format.js";
 import {useGet} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
+import {translateReason} from "../lib/reasons.js";
 import {href} from "../lib/route.js";
 import {Badge, Button, Card, Icon, Time} from "../lib/ui.js";
 import {heldText} from "../webhooks/health.js";
@@ -36,7 +37,8 @@ function ofWebhook({id, cliente_id: n, label, url, reason, since, disabled, ...h
   const gone = n ? t("A webhook of {account} was disabled", {account}) : t("A webhook for all accounts was disabled");
   const address = url.replace(/^(\w+:\/\/)[^/]*@/, "$1").replace(/[?#].*/, ""); // credentials don't belong on a dashboard
   const link = n ? href("accounts", String(n), "webhooks") : href("webhooks");
-  return {key: id, title: disabled ? gone : failing, detail: [address, reason, heldText(health)].filter(Boolean).join(" · "), since, link};
+  const detail = [address, translateReason(reason), heldText(health)].filter(Boolean).join(" · ");
+  return {key: id, title: disabled ? gone : failing, detail, since, link};
 }
 
 /** @param {import("#api").FailingWebhook} w @returns {Entry} */

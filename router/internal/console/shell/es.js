@@ -33,4 +33,6 @@ export default {
   "What you see may be out of date. If the problem continues, open the console on another node.":
     "Lo que ves puede estar desactualizado. Si el problema continúa, abre la consola en otro nodo.",
   "Your API key is no longer valid. Sign in with another key.": "Tu clave de API ya no es válida. Inicia sesión con otra clave.",
+  "Language": "Idioma",
+  "Translated by an AI model.": "Traducido por un modelo de IA.",
 };

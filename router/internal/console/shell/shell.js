@@ -8,6 +8,7 @@ import {helpURL} from "../lib/manual.js";
 import {html, useEffect, useRef, useState} from "../lib/preact.js";
 import {href, useRoute} from "../lib/route.js";
 import {Button, Empty, Icon, Notice, PageHeader} from "../lib/ui.js";
+import {LanguageMenu} from "./language.js";
 import {SearchBox} from "./searchbox.js";
 import {Brand} from "./signin.js";
 
@@ -88,6 +89,7 @@ function Sidebar({me, section, help, searched, onSignOut}) {
       <a id="to-manual" href="manual" target="_blank"><${Icon} name="book" />${t("Manual")}</a>
       <a id="to-docs" href="docs"><${Icon} name="file" />${t("API reference")}</a>
     </nav>
+    <${LanguageMenu} />
     ${onSignOut && html`<div class="sidebar-key">
       <div class="grow"><small>${t("API key")}</small><div class="truncate" title=${me.name}>${me.name}</div></div>
       <${Button} id="sign-out" small onClick=${onSignOut}>${t("Sign out")}<//>

@@ -3,6 +3,7 @@ import {t} from "../lib/i18n.js";
 import {Title} from "../lib/layout.js";
 import {html, useEffect} from "../lib/preact.js";
 import {Card, Checkbox, Field, Form, Icon, Notice} from "../lib/ui.js";
+import {LanguageMenu} from "./language.js";
 
 export const Brand = () => html`<span class="logo"><${Icon} name="chat" /></span>session-manager`;
 
@@ -23,5 +24,6 @@ export function SignIn({reason, onSubmit}) {
           hint=${t("Keeps the key in this browser after you close the tab. Don't use it on a shared computer.")} />
       <//>
     <//>
+    <${LanguageMenu} />
   </main>`;
 }

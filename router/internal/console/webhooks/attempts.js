@@ -3,6 +3,7 @@ import {formatCount, formatTime, sentence} from "../lib/format.js";
 import {useDebounced, useGet} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
+import {translateReason} from "../lib/reasons.js";
 import {Async, Badge, Dialog, Empty, Field, Time} from "../lib/ui.js";
 
 /** @typedef {import("#api").WebhookAttempt} Attempt */
@@ -38,7 +39,7 @@ function Entry({attempt: a, source}) {
   const [isOpen, setOpen] = useState(false);
   const [tone, label] = a.ok ? ["good", t("Delivered|attempt")] : a.retrying ? ["warn", t("Retrying")] : ["bad", t("Failed|attempt")];
   const facts = [
-    a.message ? sentence(a.message) : a.status && `HTTP ${a.status}`, t("Attempt {n}", {n: formatCount(a.try)}),
+    a.message ? sentence(translateReason(a.message)) : a.status && `HTTP ${a.status}`, t("Attempt {n}", {n: formatCount(a.try)}),
     a.duration_ms && `${formatCount(a.duration_ms)} ms`, a.next_try_at && t("Next attempt: {time}", {time: formatTime(a.next_try_at)}),
   ];
 

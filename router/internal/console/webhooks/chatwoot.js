@@ -1,5 +1,5 @@
 // The dialog that connects the account to an inbox of Chatwoot, or reconnects a bridge.
-import {t} from "../lib/i18n.js";
+import {languages, t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
 import {Checkbox, Dialog, Field, Form} from "../lib/ui.js";
 
@@ -16,6 +16,7 @@ function parseAddress(text) {
 /** @param {{webhook?: import("#api").Webhook, onSave: (body: object) => Promise<void>, onClose: () => void}} props */
 export function ChatwootForm({webhook: w, onSave, onClose}) {
   const address = w?.chatwoot && `${w.url}/app/accounts/${w.chatwoot.account_id}/settings/inboxes/${w.chatwoot.inbox_id}`;
+  const language = w?.chatwoot?.language ?? "en";
 
   /** @param {FormData} data */
   function submit(data) {
@@ -24,6 +25,7 @@ export function ChatwootForm({webhook: w, onSave, onClose}) {
     const chatwoot = {
       ...ids, token: data.get("token"), replace: data.has("replace"), history_messages: Number(data.get("history_messages")),
       mark_read: data.has("mark_read"), resume_bot: data.has("resume_bot"),
+      language: data.get("language") === language ? undefined : data.get("language"), // nodes of release 1.1 reject the field
     };
     return onSave({format: "chatwoot", url, ignore, chatwoot});
   }
@@ -42,6 +44,11 @@ export function ChatwootForm({webhook: w, onSave, onClose}) {
       <//>
       <${Field} label=${t("Earlier messages to show")} hint=${t("A private note shows them when a person first writes.")}>
         <input name="history_messages" type="number" min="0" max="200" defaultValue=${w?.chatwoot?.history_messages ?? 0} />
+      <//>
+      <${Field} label=${t("Language of the notes for agents")} hint=${t("An AI model wrote the translations.")}>
+        <select name="language">
+          ${[...languages].map(([code, name]) => html`<option value=${code} defaultSelected=${code === language}>${name}</option>`)}
+        </select>
       <//>
       <${Checkbox} name="mark_read" defaultChecked=${!w || w.chatwoot?.mark_read} label=${t("Send read receipts when an agent answers")} />
       <${Checkbox} name="resume_bot" defaultChecked=${!w || w.chatwoot?.resume_bot}

@@ -3,6 +3,7 @@ import {formatCount, formatPhone, formatTime} from "../lib/format.js";
 import {usePages} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
+import {translateReason} from "../lib/reasons.js";
 import {href} from "../lib/route.js";
 import {Async, Dialog, Empty, Form, LoadMore, Table, Time, toast} from "../lib/ui.js";
 
@@ -23,7 +24,8 @@ export function DeadLetters({webhook, cliente, redrive, onClose}) {
   /** @type {(import("../lib/table.js").Column<DeadLetter> | false)[]} */
   const columns = [
     {title: t("Event|failed"), cell: d => html`<${Subject} letter=${d} /><small>${d.event}</small>`},
-    {title: t("Last error"), cell: d => html`<span class="break">${d.reason}</span><small class="mono break">${d.event_id}</small>`},
+    {title: t("Last error"), cell: d =>
+      html`<span class="break">${translateReason(d.reason)}</span><small class="mono break">${d.event_id}</small>`},
     !cliente && {title: t("Account"), cell: d => html`<a href=${href("accounts", d.cliente_id)}>${d.cliente_id}</a>`},
     {title: t("Attempts"), class: "number", cell: d => formatCount(d.tries)},
     {title: t("Last attempt"), class: "nowrap", cell: d => html`<${Time} value=${d.at} format=${formatTime} />`},

@@ -143,4 +143,6 @@ export default {
   "Events are queued while the account is suspended.": "Los eventos quedan en cola mientras la cuenta esté suspendida.",
   "Accounts whose events are queued after a 410: {accounts}": "Cuentas cuyos eventos quedan en cola tras un 410: {accounts}",
   "Retry held accounts": "Reintentar las cuentas retenidas",
+  "Language of the notes for agents": "Idioma de las notas para agentes",
+  "An AI model wrote the translations.": "Las traducciones son de un modelo de IA.",
 };

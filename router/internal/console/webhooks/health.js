@@ -2,6 +2,7 @@
 import {formatCount, formatTime} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
+import {translateReason} from "../lib/reasons.js";
 import {Badge} from "../lib/ui.js";
 
 /** Endpoint shows a webhook's URL and what it receives. @param {{webhook: import("#api").Webhook}} props */
@@ -14,15 +15,17 @@ export function Endpoint({webhook: w}) {
 
 /** Health shows whether a webhook delivers, and if not, why. @param {{webhook: import("#api").Webhook}} props */
 export function Health({webhook: w}) {
+  const reason = translateReason(w.reason);
   if (!w.enabled) {
-    return html`<${Badge} tone="bad">${t("Disabled|webhook")}<//>${w.reason && html`<small class="break">${w.reason}</small>`}`;
+    return html`<${Badge} tone="bad">${t("Disabled|webhook")}<//>${reason && html`<small class="break">${reason}</small>`}`;
   }
   if (w.suspended) {
     return html`<${Badge} tone="warn">${t("Waiting|webhook")}<//><small>${t("Events are queued while the account is suspended.")}</small>`;
   }
-  if (w.reason) return html`<${Badge} tone="bad">${t("Failing|webhook")}<//><small class="break">${w.reason}</small>`;
-  const text = w.failing_since ? t("Failing since {time}: {why}", {time: formatTime(w.failing_since), why: w.last_answer ?? "?"})
-    : w.retrying ? t("Some events fail: {why}", {why: w.last_failure?.reason ?? "?"}) : "";
+  if (reason) return html`<${Badge} tone="bad">${t("Failing|webhook")}<//><small class="break">${reason}</small>`;
+  const text = w.failing_since
+    ? t("Failing since {time}: {why}", {time: formatTime(w.failing_since), why: translateReason(w.last_answer ?? "?")})
+    : w.retrying ? t("Some events fail: {why}", {why: translateReason(w.last_failure?.reason ?? "?")}) : "";
   const failure = (text || w.held_clientes) && html`<small class="break">${[text, heldText(w)].filter(Boolean).join(" · ")}</small>`;
   if (w.paused) return html`<${Badge} tone="neutral">${t("Paused|webhook")}<//>${failure}`;
   return html`<${Badge} tone=${failure ? "bad" : "good"}>${failure ? t("Failing|webhook") : t("Active|webhook")}<//>${failure}`;

@@ -4,6 +4,7 @@ import {formatCount} from "../lib/format.js";
 import {usePages} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
+import {translateReason} from "../lib/reasons.js";
 import {Async, Button, confirm, Empty, LoadMore, Menu, PageHeader, Table, toast} from "../lib/ui.js";
 import {FailingAccountWebhooks} from "../overview/attention.js";
 import {Attempts} from "./attempts.js";
@@ -71,7 +72,8 @@ export default function Webhooks({me, cliente}) {
   /** @param {Webhook} w */
   async function test(w) {
     const result = await change("POST", w, "/test");
-    if (!result.ok) throw new Error(t("Test failed: {why}", {why: [result.message, result.response].filter(Boolean).join(" · ")}));
+    const why = [translateReason(result.message), result.response].filter(Boolean).join(" · ");
+    if (!result.ok) throw new Error(t("Test failed: {why}", {why}));
 
     const {node, status, duration_ms: ms} = result;
     toast(node ? t("Test succeeded: HTTP {status} in {ms} ms (node: {node}).", {status, ms, node})

@@ -1,0 +1,37 @@
+// Brazilian Portuguese translations, keyed by the English text.
+export default {
+  "Actions for {name}": "Ações para {name}",
+  "Batch paused.": "Lote pausado.",
+  "Batch resumed.": "Lote retomado.",
+  "Cancel queued messages": "Cancelar mensagens da fila",
+  "Causes of failures": "Causas das falhas",
+  "Change expiry": "Alterar prazo",
+  "Complete it": "Completar",
+  "Estimated finish: {time}": "Término previsto: {time}",
+  "Expiry changed.": "Prazo alterado.",
+  "Finished|batch": "Concluído",
+  "Leave it as it is": "Deixar como está",
+  "Messages that you add to the outbox with the same tag form a batch. Its progress and results appear here.":
+    "As mensagens que você adiciona à fila de envio com a mesma tag formam um lote. O andamento e os resultados aparecem aqui.",
+  "New batch": "Novo lote",
+  "Next expiry: {time}": "Próximo prazo: {time}",
+  "No batches yet": "Ainda não há lotes",
+  "Paused|batch": "Pausado",
+  "Pause|batch": "Pausar",
+  "People to follow up:": "Pessoas a contatar:",
+  "Queued messages that haven't left by then are dropped.": "As mensagens que não saírem da fila até lá serão descartadas.",
+  "Replaced by a correction, and not counted:": "Substituídas por uma correção e não contadas:",
+  "Resume|batch": "Retomar",
+  "Send until": "Enviar até",
+  "Sending|batch": "Enviando",
+  "Since {time}": "Desde {time}",
+  "The account's limits will probably let some of these messages expire.":
+    "Com os limites da conta, é provável que algumas destas mensagens expirem.",
+  "The batch {name} was interrupted before all its messages were queued.":
+    "O lote {name} foi interrompido antes de todas as mensagens entrarem na fila.",
+  "Total": "Total",
+  "Waiting|batch": "Aguardando",
+  "{done} of {total} finished": "{done} de {total} concluídas",
+  "Failed or expired": "Com falha ou expiradas",
+  "Correct it from a sheet": "Corrigir com uma planilha",
+};

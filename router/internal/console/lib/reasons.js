@@ -1,0 +1,85 @@
+// Translates why a connection was lost or a webhook fails. Nodes store these reasons as English texts, which join phrases and details.
+import {t as translate} from "./i18n.js";
+
+/** t pairs a phrase with a pattern that finds it. It has this name so that the test of the translations sees it. */
+const t = (/** @type {string} */ phrase) =>
+  ({phrase, pattern: new RegExp(phrase.replace(/[.()]/g, "\\$&").replace(/\{(\w+)\}/g, "(?<$1>.+?)"))});
+
+/** The phrases must be exactly those of the Go code. A phrase goes before any shorter one that it contains. */
+const nodePhrases = [
+  t("connection to WhatsApp was lost"),
+  t("connect to WhatsApp:"),
+  t("the proxy returned"),
+  t("the login to WhatsApp timed out"),
+  t("WhatsApp did not respond to a keep-alive"),
+  t("WhatsApp did not acknowledge a message"),
+  t("WhatsApp requested a reconnect"),
+  t("WhatsApp ended the stream with code"),
+  t("WhatsApp rejected the login"),
+  t("WhatsApp rejected this version of WhatsApp Web"),
+  t("WhatsApp requires a token that this client does not have (413 or 414)"),
+  t("a recipient's request to resend a message failed and is retried after the next login"),
+  t("reached the limit of {n} connections in {period}; the next attempt is at {time} UTC"),
+  t("another client connected with this account's credentials"),
+  t("the gateway that this account was imported from has connected with its credentials"),
+  t("stop that gateway permanently, then start the account here"),
+  t("this database was recently restored or copied, and another client has connected with the account's credentials"),
+  t("so the original is probably still running; start the account here only after stopping the original permanently"),
+  t("the account was logged out on request"),
+  t("but WhatsApp has not confirmed it; check whether the phone still lists this device"),
+  t("WhatsApp allows no new chats until"),
+  t("data that WhatsApp sent to this account crashed a node"),
+  t("the account is paused for {time}, or until POST /session/restart"),
+  t("The account is stopped; call POST /session/start to start it"),
+  t("WhatsApp requires the passkey of the account's owner; see GET /passkey for the next step"),
+  t("the phone's number is not the account's expected_phone"),
+  t("linking was interrupted; start linking again"),
+
+  t("the endpoint returned 410 Gone at"),
+  t("the endpoint returned 410 for some accounts"),
+  t("the endpoint returned"),
+  t("redirects are not followed, so update the webhook's url"),
+  t("the request timed out"),
+  t("the name {host} does not resolve"),
+  t("the DNS lookup timed out"),
+  t("the host has no public address"),
+  t("not delivered within"),
+  t("the call was interrupted because the account moved"),
+  t("the node couldn't read the message or its file"),
+  t("the webhook's settings can't be read"),
+  t("(node:"),
+
+  t("Chatwoot returned"),
+  t("check that the token belongs to an administrator of this account_id"),
+  t("check that the token belongs to an administrator, and that the account's plan includes the API"),
+  t("redirects are not followed, so check the url and its scheme"),
+  t("the response doesn't come from Chatwoot's API; check the url"),
+  t("waiting to see whether Chatwoot has stored the last message"),
+  t("downloading a file from WhatsApp"),
+  t("the inbox's webhook URL or secret has changed"),
+  t("Agents can't send, because Chatwoot's signatures don't match. If the inbox's secret was reset"),
+  t("save the bridge again in the console, or with"),
+  t("Otherwise, compare the clocks"),
+  t("The API key that set up the bridge has expired"),
+  t("The API key that set up the bridge was revoked, or may no longer send for this account"),
+  t("save the bridge again with a valid key"),
+];
+
+const systemPhrases = [
+  t("connect: connection refused"),
+  t("connect: no route to host"),
+  t("connect: network is unreachable"),
+  t("read: connection reset by peer"),
+  t("i/o timeout"),
+  t("tls: failed to verify certificate"),
+];
+
+/** translateReason translates the phrases that it knows, and keeps the rest. @param {string | null | undefined} reason */
+export function translateReason(reason) {
+  let text = reason ?? "";
+  for (const {phrase, pattern} of [...nodePhrases, ...systemPhrases]) {
+    const match = pattern.exec(text);
+    if (match) text = text.replace(pattern, () => translate(phrase, match.groups));
+  }
+  return text;
+}
