@@ -7,8 +7,7 @@
 // Person is the one type for a person's addresses, and Person.Is decides whether two people are the same.
 //
 // addresstext.Parse returns the Chat that a caller has named, and InEvent that of an event.
-// Chat.With and Chat.Exact add the addresses that only the
-// account knows, from the Pairs that the store looks up.
+// Chat.With and Chat.Exact add the addresses that only the account knows, from the Pairs that the store looks up.
 package address
 
 import "strings"
