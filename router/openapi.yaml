@@ -1109,6 +1109,8 @@ paths:
         Messages that wait for the account's pace leave in order of arrival, and ahead of the outbox. The outbox gets one turn after three
         or more direct sends in a row.
 
+        If a send gets 429 because an outbox item took its turn, the outbox leaves the next turn free for 5 seconds for the retry.
+
         Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
@@ -1205,6 +1207,8 @@ paths:
 
         The `message.sent` event of an item has its `outbox_id` and `tag`. An `outbox.failed` event reports an item that failed or expired.
 
+        If the message in `reply_to` expires before the item is due, the item quotes `reply_to.text`, or nothing if you gave no text.
+
         Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
@@ -1272,6 +1276,9 @@ paths:
 
         With `format=csv`, the response is a file with all matching items, and `limit` and `cursor` get 400. In that file, an apostrophe
         precedes each text that a spreadsheet would take for a formula or a number.
+
+        An apostrophe also precedes `=`, `+`, `-` or `@` after a separator or line break inside a text. The file starts with a byte order
+        mark, and a download that is cut off ends with an error.
 
         Required scope: `read`.
       parameters:
@@ -1607,6 +1614,8 @@ paths:
         Adds or replaces the account's reaction to a message. An empty `emoji` removes the reaction.
 
         For a post in a channel, `id` is the post's `server_id`. WhatsApp doesn't confirm those reactions.
+
+        A reaction to a community's announcement gets 400 if the account never received that message, whose secret encrypts the reaction.
 
         Required scope: `send`.
       parameters:
@@ -2270,6 +2279,8 @@ paths:
 
         The phone can't start at a message from a linked device, so 50 of those in a row end the history. Requested messages don't count as
         unread or as answers to `choices`, and their retention starts at the import.
+
+        Filling a gap can lower `unread`, because the messages before an imported one count as read.
 
         Required scope: `send`.
       parameters:
@@ -6412,6 +6423,9 @@ paths:
       summary: Get the cluster's status
       description: |-
         Returns every node with its state and number of accounts, and whether the cluster can lose a machine.
+
+        `recovery.seconds` starts when a `failed` node's process exited, or one `--lease-ttl` before a `lost` node's lease ended. The latter
+        is too high if the lease was given up early, and too low if etcd extended it by electing a leader.
 
         Required scope: `operator`.
       responses:
