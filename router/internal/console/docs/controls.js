@@ -8,8 +8,8 @@ const pages = /** @type {HTMLElement} */ (document.getElementById("all-pages"));
 const current = /** @type {HTMLElement | null} */ (pages.querySelector("[aria-current]"));
 if (current) pages.scrollTop = current.offsetTop - pages.clientHeight / 2;
 
-/** A command follows a prompt, and continues after a backslash or a pipe, inside single quotes, and through a here-document. */
-const command = /^\$ ((?:<<\s*'?(\w+)[^]*?\n\2$|\s#.*|"[^"\n]*"|'[^']*'|(?:\\|\||&&)\n|.)*)/gm;
+/** A command follows a prompt, and continues after a backslash or a pipe, inside single quotes, and through a loop or a here-document. */
+const command = /^\$ ((?:<<\s*'?(\w+)[^]*?\n\2$|\s#.*|"[^"\n]*"|'[^']*'|; do\n[^]*?\bdone\b|(?:\\|\||&&)\n|.)*)/gm;
 
 /** textOf returns a sample's text. From a terminal's transcript, it takes only the commands. @param {Element} sample */
 function textOf(sample) {

@@ -25,7 +25,8 @@ function normalize(word) {
   const lower = word.toLowerCase().normalize("NFD").replace(/\p{M}/gu, "");
   if (stopWords.has(lower)) return null;
 
-  const singular = lower.replace(/ies$/, "y").replace(/(..[^su])s$/, "$1");
+  const singular = lower.replace(/agens$/, "agem").replace(/(..)oes$/, "$1ao") // Portuguese
+    .replace(/ies$/, "y").replace(/(..[^su])s$/, "$1");
   const stem = (synonyms.get(singular) ?? singular).replace(/(...)(ing|ed|e)$/, "$1");
   return stem.replace(/(\p{L})\1$/u, "$1"); // "banned" becomes "ban"
 }
