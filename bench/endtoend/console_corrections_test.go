@@ -11,6 +11,7 @@ import (
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/testwait"
 )
 
@@ -86,6 +87,7 @@ func (r *reception) wantPhones(texts map[string][]string) {
 }
 
 func TestCorrectedBatchSendsExactlyTheFinalReminders(t *testing.T) {
+	testbin.Slow(t)
 	r := openReception(t)
 	const first, final = "Ana 9:00, Ben 9:30, Eva 10:00", "Ana 8:00, Ben 11:00, Eva 12:00"
 	r.load("18:00", first, "Ready, Ready, Ready")
@@ -118,6 +120,7 @@ func TestCorrectedBatchSendsExactlyTheFinalReminders(t *testing.T) {
 }
 
 func TestCorrectionAddsAndCancelsOnlyOnRequest(t *testing.T) {
+	testbin.Slow(t)
 	r := openReception(t)
 	r.outbox.closeHours()
 	r.load("", "Ana 9:00, Ben 9:30, Eva 10:00", "Ready, Ready, Ready")
@@ -159,6 +162,7 @@ func TestCorrectionSaysThatItsItemHasLeft(t *testing.T) {
 }
 
 func TestConcurrentCorrectionsLeaveOneReminder(t *testing.T) {
+	testbin.Slow(t)
 	r := openReception(t)
 	r.load("18:00", "Ben 9:30", "Ready")
 	r.queueBatch(1)
@@ -221,6 +225,7 @@ func TestCorrectionFromTheMenuKeepsTheNameAndTimes(t *testing.T) {
 }
 
 func TestCorrectionReplacesTheRightOneOfTwoAppointments(t *testing.T) {
+	testbin.Slow(t)
 	r := openReception(t)
 	r.load("18:00", "Ana 8:00 with Paz", "Ready")
 	r.queueBatch(1)
