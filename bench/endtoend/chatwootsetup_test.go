@@ -178,6 +178,7 @@ func TestConsoleSetsUpAChatwootBridge(t *testing.T) {
 	b.clickButton("dialog", "Connect")
 	b.waitText("webhooks", "Chatwoot inbox 1")
 	f.waitBody(f.c, "/webhooks", `"mark_read":true,"resume_bot":true,"language":"pt"`)
+	f.wantError("POST", "/webhooks", bridgeTo(desk, object{"language": "fr"}), http.StatusBadRequest, "INVALID_WEBHOOK")
 }
 
 // rollBackWithChatwoot bridges a conversation, runs release 0.4 alone, and upgrades.

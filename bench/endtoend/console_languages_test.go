@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/testbin"
@@ -48,11 +49,11 @@ func TestConsoleInPortugueseFitsAPhone(t *testing.T) {
 	f, ops := startAccountWithKeys(t, 51, cluster.AllowPrivate)
 	pictures := t.ArtifactDir()
 
-	run := func(name, fragment string, open func(b browser)) {
+	runPage := func(name, path string, open func(b browser)) {
 		t.Run(name, func(t *testing.T) {
 			view := *f
 			view.t = t
-			b := view.browse(f.Nodes()[0], "/"+fragment).inPortuguese()
+			b := view.browse(f.Nodes()[0], path)
 			open(b)
 
 			b.run(chromedp.EmulateViewport(390, 900))
@@ -67,6 +68,9 @@ func TestConsoleInPortugueseFitsAPhone(t *testing.T) {
 			}
 		})
 	}
+	run := func(name, fragment string, open func(b browser)) {
+		runPage(name, "/"+fragment, func(b browser) { open(b.inPortuguese()) })
+	}
 
 	run("sign-in", "", func(browser) {})
 	for _, v := range accessibleViews {
@@ -78,4 +82,26 @@ func TestConsoleInPortugueseFitsAPhone(t *testing.T) {
 		b.run(chromedp.Click(".webhooks-failed"))
 		b.waitText("dead-letters", "o endpoint retornou")
 	})
+	run("missing redundancy", "#/cluster", func(b browser) {
+		b.signIn(ops.APIKey)
+		b.waitText("safeguards", "é um arquivo SQLite")
+	})
+	run("a doubtful opt-out", "#/accounts/51/optouts", func(b browser) {
+		b.signIn(ops.APIKey)
+		b.run(chromedp.Click("#add-opt-outs"), chromedp.SendKeys("dialog textarea", "(11) 98888-0007"), chromedp.Click("dialog [type=submit]"))
+		b.waitText("opt-out-warnings", "não é um número válido")
+	})
+	run("a rejected reply", "#/accounts/51/inbox/5491199999998", func(b browser) {
+		b.signIn(ops.APIKey)
+		b.run(chromedp.SendKeys("#reply", "Oi"+kb.Enter))
+		b.waitText("composer", "This number isn't on WhatsApp.")
+	})
+
+	link := f.doAs(f.Nodes()[0], ops.APIKey, "POST /session/link", "", "X-Cliente-Id: 91").URL
+	runPage("linking page with a QR code", link, func(b browser) { b.run(chromedp.Click("button[lang=pt]"), chromedp.WaitVisible("#qr")) })
+	runPage("linking page with a pairing code", link, func(b browser) {
+		b.run(chromedp.Click("button[lang=pt]"), chromedp.Click("#by-code"), chromedp.SendKeys("#phone", b.addPhone("Eva")+kb.Enter))
+		b.waitText("code", "-")
+	})
+	runPage("manual", "/manual/portugues", func(b browser) { b.run(chromedp.WaitVisible("article")) })
 }

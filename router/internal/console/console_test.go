@@ -104,6 +104,7 @@ func TestReasonsMatchTheNodesWording(t *testing.T) {
 	for _, dir := range []string{
 		"node/account", "node/chatwoot", "node/codes", "node/events/webhook", "node/lib/netguard", "node/session", "node/session/internal/conn",
 		"node/session/internal/lifecycle", "node/store/webhooks", "router/admin", "router/keys", "cmd/session-manager/internal/app",
+		"cmd/session-manager/internal/redundancy", "router/api",
 	} {
 		names, _ := filepath.Glob("../../../" + dir + "/*.go") // the pattern is valid
 		for _, name := range slices.DeleteFunc(names, func(name string) bool { return strings.HasSuffix(name, "_test.go") }) {
@@ -116,7 +117,12 @@ func TestReasonsMatchTheNodesWording(t *testing.T) {
 	}
 	joined := regexp.MustCompile("\" \\+\\s+[\"`]").ReplaceAllString(string(code), "")
 
-	phrases, _, _ := strings.Cut(source(t, "lib/reasons.js"), "const systemPhrases")
+	var phrases string
+	for _, name := range glob(t, "*/reasons.js") {
+		ours, _, _ := strings.Cut(source(t, name), "const systemPhrases")
+		phrases += ours
+	}
+
 	for _, m := range textCall.FindAllStringSubmatch(phrases, -1) {
 		for _, part := range placeholder.Split(m[1], -1) {
 			if !strings.Contains(joined, part) {

@@ -3,10 +3,12 @@ import {hasStatus, messageOf, request} from "../lib/api.js";
 import {formatCount, formatDateTime} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
+import {translateReason} from "../lib/reasons.js";
 import {Card, ErrorState, Loading, Notice, PageHeader} from "../lib/ui.js";
 import {Activity} from "./activity.js";
 import {titleOf} from "./findings.js";
 import {Nodes, rowsOf} from "./nodes.js";
+import {phrases} from "./reasons.js";
 import {usePoll} from "./status.js";
 import {problemsOf} from "./troubleshooting.js";
 
@@ -65,9 +67,14 @@ function Health({status: {cluster, missing, missingError}, isStale}) {
   </div>`;
 }
 
-/** Causes lists sentences from the node, which aren't translated. @param {{causes?: string[]}} props */
+/** Causes lists sentences from the node. A health check's details stay in English. @param {{causes?: string[]}} props */
 function Causes({causes}) {
-  return causes?.length ? html`<ul class="cluster-causes" lang="en">${causes.map(text => html`<li>${text}</li>`)}</ul>` : null;
+  if (!causes?.length) return null;
+
+  return html`<ul class="cluster-causes">${causes.map(english => {
+    const text = translateReason(english, phrases);
+    return html`<li lang=${text === english ? "en" : undefined}>${text}</li>`;
+  })}</ul>`;
 }
 
 /** Safeguards shows what the cluster could recover from. @param {{cluster: Status["cluster"]}} props */

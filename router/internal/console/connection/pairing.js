@@ -1,6 +1,7 @@
 // Links a phone by QR code or pairing code, or by passkey if WhatsApp requires one.
 import {LinkButton} from "../emulator/link.js";
 import {nullOn, request} from "../lib/api.js";
+import {exampleNumber} from "../lib/country.js";
 import {useLoad, useNow} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useEffect, useState} from "../lib/preact.js";
@@ -62,7 +63,7 @@ function PairingCode({cliente}) {
     <h3>${t("Or link with a phone number")}</h3>
     <${Form} id="typed" submit=${t("Get code")} onSubmit=${getCode}>
       <${Field} label=${t("Phone number")} hint=${t("Include the country code.")}>
-        <input id="phone" name="phone" type="tel" required autocomplete="off" placeholder="+54 9 11 0000 0001" />
+        <input id="phone" name="phone" type="tel" required autocomplete="off" placeholder=${exampleNumber} />
       <//>
     <//>
     ${issued && seconds > 0 && html`<div class="stack tight">

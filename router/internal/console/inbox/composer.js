@@ -1,4 +1,5 @@
 // The reply box.
+import {rejectionText} from "../lib/causes.js";
 import {formatBytes, formatInput} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useLayoutEffect, useRef} from "../lib/preact.js";
@@ -98,10 +99,11 @@ export function Composer({draft, onSend}) {
 
 /** Failure says what is known about the last attempt to send a draft. @param {{draft: import("./draft.js").Draft}} props */
 function Failure({draft}) {
-  if (!draft.inDoubt) return html`<${Notice} tone="bad" role="alert" title=${t("The message wasn't sent.")}>${draft.error?.message}<//>`;
+  const cause = draft.error && rejectionText(draft.error);
+  if (!draft.inDoubt) return html`<${Notice} tone="bad" role="alert" title=${t("The message wasn't sent.")}>${cause}<//>`;
   return html`<${Notice} tone="warn" role="alert" title=${t("Couldn't confirm that the message was sent.")}>
     ${draft.isRetry ? t("You can send it again without creating a duplicate.")
       : t("You have changed it, so it will be sent as a new message.")}
-    <br /><small>${draft.error?.message}</small>
+    <br /><small>${cause}</small>
   <//>`;
 }

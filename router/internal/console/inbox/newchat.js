@@ -1,12 +1,11 @@
 // Writing to a phone number that has no chat yet.
-import {CountryField, defaultCountry} from "../lib/country.js";
+import {rejectionText} from "../lib/causes.js";
+import {CountryField, defaultCountry, exampleNumber} from "../lib/country.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {Card, Dialog, Field, Form, toast} from "../lib/ui.js";
 import {typedNumber} from "./addresses.js";
 import {Composer} from "./composer.js";
-
-const example = "+54 9 11 0000 0001";
 
 /**
  * NewChat asks for a number. It looks up only a number that may lack its country code, because a chat needs the full number.
@@ -19,19 +18,19 @@ export function NewChat({client, onOpen, onClose}) {
     const country = defaultCountry(client.cliente);
     if (country && !typed.includes("+")) {
       const found = await client.lookUp(typed, country);
-      if (!found.exists || !found.phone) throw new Error(found.error?.message ?? t("That number isn't on WhatsApp."));
+      if (!found.exists || !found.phone) throw new Error(found.error ? rejectionText(found.error) : t("That number isn't on WhatsApp."));
       onOpen(found.phone);
       return;
     }
 
     const number = typedNumber(typed);
-    if (!number) throw new Error(t("Enter a phone number with its country code, such as {example}.", {example}));
+    if (!number) throw new Error(t("Enter a phone number with its country code, such as {example}.", {example: exampleNumber}));
     onOpen(number);
   }
   return html`<${Dialog} title=${t("New chat")} onClose=${onClose}>
     <${Form} submit=${t("Open chat")} onSubmit=${open} onCancel=${onClose}>
       <${Field} label=${t("Phone number")} hint=${t("Include the country code.")}>
-        <input id="to" name="to" type="tel" required autocomplete="off" placeholder=${example} />
+        <input id="to" name="to" type="tel" required autocomplete="off" placeholder=${exampleNumber} />
       <//>
       <${CountryField} cliente=${client.cliente} />
     <//>
@@ -48,7 +47,7 @@ export function SendOnly({inbox}) {
   return html`<${Card} class="inbox-send-only" title=${t("Send a message")}
     description=${t("Your API key can send messages, but it needs the read scope to show chats.")}>
     <${Field} label=${t("Phone number")} hint=${t("Include the country code.")}>
-      <input id="to" type="tel" autocomplete="off" placeholder=${example} value=${to}
+      <input id="to" type="tel" autocomplete="off" placeholder=${exampleNumber} value=${to}
         onInput=${(/** @type {{currentTarget: HTMLInputElement}} */ e) => setTo(e.currentTarget.value)} />
     <//>
     <${CountryField} cliente=${inbox.client.cliente} />

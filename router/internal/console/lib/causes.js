@@ -1,5 +1,5 @@
 // Why a message waits or wasn't delivered, in the user's language.
-import {t} from "./i18n.js";
+import {language, t} from "./i18n.js";
 
 /** The causes of failures, by error code. @type {Record<string, string>} */
 const causes = {
@@ -83,6 +83,12 @@ export function causeOf({code, message}) {
   if (message && (code === "INVALID_REQUEST" || code === "FORBIDDEN")) return message;
   return causes[code] ?? (message || t("The message couldn't be sent ({code}).", {code}));
 }
+
+/**
+ * rejectionText explains why a send was just rejected. English keeps the node's text, which has more detail.
+ * @param {{code?: string, message: string}} error
+ */
+export const rejectionText = ({code = "", message}) => language === "en" ? message : causeOf({code, message});
 
 /**
  * The values of waiting_for. An item is held up if it won't leave just by waiting for its turn.

@@ -4,6 +4,8 @@ import {Field} from "./forms.js";
 import {t} from "./i18n.js";
 import {html} from "./preact.js";
 
+export const exampleNumber = t("+54 9 11 0000 0001");
+
 /** @param {string} cliente */
 const storageKey = cliente => `session-manager.country.${cliente}`;
 

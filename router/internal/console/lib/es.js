@@ -225,4 +225,5 @@ export default {
   "read: connection reset by peer": "el otro extremo cortó la conexión",
   "i/o timeout": "tiempo agotado",
   "tls: failed to verify certificate": "no se pudo verificar el certificado",
+  "+54 9 11 0000 0001": "+54 9 11 0000 0001",
 };

@@ -227,4 +227,5 @@ export default {
   "read: connection reset by peer": "o outro lado derrubou a conexão",
   "i/o timeout": "tempo limite excedido",
   "tls: failed to verify certificate": "não foi possível verificar o certificado",
+  "+54 9 11 0000 0001": "+55 11 90000-0001",
 };

@@ -2,7 +2,7 @@
 import {t as translate} from "./i18n.js";
 
 /** t pairs a phrase with a pattern that finds it. It has this name so that the test of the translations sees it. */
-const t = (/** @type {string} */ phrase) =>
+export const t = (/** @type {string} */ phrase) =>
   ({phrase, pattern: new RegExp(phrase.replace(/[.()]/g, "\\$&").replace(/\{(\w+)\}/g, "(?<$1>.+?)"))});
 
 /** The phrases must be exactly those of the Go code. A phrase goes before any shorter one that it contains. */
@@ -74,10 +74,13 @@ const systemPhrases = [
   t("tls: failed to verify certificate"),
 ];
 
-/** translateReason translates the phrases that it knows, and keeps the rest. @param {string | null | undefined} reason */
-export function translateReason(reason) {
+/**
+ * translateReason translates the phrases that it knows, and keeps the rest. A view with its own reasons.js passes that file's phrases.
+ * @param {string | null | undefined} reason
+ */
+export function translateReason(reason, phrases = [...nodePhrases, ...systemPhrases]) {
   let text = reason ?? "";
-  for (const {phrase, pattern} of [...nodePhrases, ...systemPhrases]) {
+  for (const {phrase, pattern} of phrases) {
     const match = pattern.exec(text);
     if (match) text = text.replace(pattern, () => translate(phrase, match.groups));
   }

@@ -31,4 +31,12 @@ export default {
   "This number isn't on the list": "Este número no está en la lista",
   "Wrote a keyword": "Escribió una palabra clave",
   "{input} is stored as {phone}.": "{input} se guardó como {phone}.",
+  "The account has chats with people who hide their number, and can't tell whether they are on this list.":
+    "La cuenta tiene chats con personas que ocultan su número, y no puede saber si están en esta lista.",
+  "To protect such a chat, add its number alone while the account is READY, or add its LID":
+    "Para proteger uno de esos chats, hay que agregar solo su número con la cuenta conectada, o agregar su LID.",
+  "is not a valid number, so this entry may protect nobody; check its country code and area code":
+    "no es un número válido, así que quizá no proteja a nadie. Conviene revisar el código de país y el de área.",
+  "The first digits were read as a country code; pass default_country if they are an area code":
+    "Los primeros dígitos se leyeron como código de país. Si son un código de área, hay que indicar el país.",
 };

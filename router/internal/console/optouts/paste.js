@@ -4,7 +4,9 @@ import {CountryField, defaultCountry} from "../lib/country.js";
 import {formatCount, formatPhone} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
+import {translateReason} from "../lib/reasons.js";
 import {Dialog, Field, Form, Notice, toast} from "../lib/ui.js";
+import {phrases} from "./reasons.js";
 
 /** @typedef {import("#api").OptOutImportResult} Result */
 
@@ -49,7 +51,7 @@ export function PasteDialog({cliente, onAdded, onClose}) {
     <${Form} submit=${t("Add to the list")} onSubmit=${submit} onCancel=${onClose} dismiss=${hasWarnings ? t("Close") : undefined}>
       ${doubtful.length > 0 && html`<${DoubtfulNumbers} results=${doubtful} />`}
       ${listWarning && html`<${Notice} id="opt-out-list-warning" tone="warn" role="alert" title=${t("Some people may still get messages.")}>
-        <p lang="en">${listWarning}</p>
+        <p>${translateReason(listWarning, phrases)}</p>
       <//>`}
       <${Field} label=${t("Phone numbers")} hint=${t("One per line. You can paste a column from a spreadsheet.")}>
         <textarea name="numbers" required rows=${hasWarnings ? 3 : 8} value=${text}
@@ -67,7 +69,7 @@ function DoubtfulNumbers({results}) {
     <p>${t("They are on the list. If one is wrong, correct it or choose its country below, and add it again.")}</p>
     <ul class="plain optouts-warnings" tabindex="0" aria-label=${title}>${results.map((r, i) => html`<li key=${i}>
       <strong>${t("{input} is stored as {phone}.", {input: r.input, phone: formatPhone(r.phone) || t("Hidden number")})}</strong>
-      <p lang="en">${r.warning}</p>
+      <p>${translateReason(r.warning, phrases)}</p>
     </li>`)}</ul>
   <//>`;
 }

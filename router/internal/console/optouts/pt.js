@@ -32,4 +32,12 @@ export default {
   "This number isn't on the list": "Este número não está na lista",
   "Wrote a keyword": "Enviou uma palavra-chave",
   "{input} is stored as {phone}.": "{input} foi salvo como {phone}.",
+  "The account has chats with people who hide their number, and can't tell whether they are on this list.":
+    "A conta tem conversas com pessoas que ocultam o número, e não consegue saber se elas estão nesta lista.",
+  "To protect such a chat, add its number alone while the account is READY, or add its LID":
+    "Para proteger uma dessas conversas, adicione só o número dela com a conta conectada, ou adicione o LID.",
+  "is not a valid number, so this entry may protect nobody; check its country code and area code":
+    "não é um número válido, então talvez não proteja ninguém. Confira o código do país e o DDD.",
+  "The first digits were read as a country code; pass default_country if they are an area code":
+    "Os primeiros dígitos foram lidos como código do país. Se forem um DDD, informe o país.",
 };

@@ -1,6 +1,7 @@
 // The dialog that adds a text to the outbox.
 import {newIdempotencyKey, request} from "../lib/api.js";
-import {CountryField, defaultCountry} from "../lib/country.js";
+import {rejectionText} from "../lib/causes.js";
+import {CountryField, defaultCountry, exampleNumber} from "../lib/country.js";
 import {formatDateTime} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useRef} from "../lib/preact.js";
@@ -20,7 +21,8 @@ export function ScheduleDialog({cliente, onAdded, onClose}) {
     const body = {to, default_country: defaultCountry(cliente), message: data.get("message"), send_at: due?.toISOString(), tag};
     // Submitting the same text again after an error keeps its key, so that it can't be added twice.
     if (last.current.body !== JSON.stringify(body)) last.current = {body: JSON.stringify(body), key: newIdempotencyKey()};
-    const item = await request("POST", "outbox", {cliente, body, headers: {"Idempotency-Key": last.current.key}});
+    const item = await request("POST", "outbox", {cliente, body, headers: {"Idempotency-Key": last.current.key}})
+      .catch(e => Promise.reject(new Error(rejectionText(e))));
     onAdded();
     onClose();
     if (item.warning) return toast(t("Added, but the account's limits will probably let it expire."), {error: true});
@@ -31,7 +33,7 @@ export function ScheduleDialog({cliente, onAdded, onClose}) {
   return html`<${Dialog} title=${t("Schedule a text")} onClose=${onClose}>
     <${Form} submit=${t("Add to outbox")} onSubmit=${submit} onCancel=${onClose}>
       <${Field} label=${t("Recipient")} hint=${t("A phone number with its country code, or a group's ID.")}>
-        <input name="to" required autocomplete="off" placeholder="+54 9 11 2345 6789" />
+        <input name="to" required autocomplete="off" placeholder=${exampleNumber} />
       <//>
       <${CountryField} cliente=${cliente} />
       <${Field} label=${t("Message")}><textarea name="message" required rows="4" dir="auto"></textarea><//>

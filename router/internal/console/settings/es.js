@@ -78,4 +78,12 @@ export default {
   "WhatsApp unlinks a device that seems unused for about a month.":
     "WhatsApp desvincula un dispositivo que parece no usarse durante cerca de un mes.",
   "When your bot leaves a chat to a person.": "Cuándo tu bot deja un chat a una persona.",
+  "The keyword {word} is one phrase, and matches only as a whole. List separate keywords separately.":
+    "La palabra clave {word} es una sola frase y solo coincide completa. Cada palabra clave va en su propia línea.",
+  "imported messages are deleted {time} after the import, and the phone sends them only once.":
+    "los mensajes importados se eliminan {time} después de la importación, y el teléfono solo los envía una vez.",
+  "To keep them, start the nodes with": "Para conservarlos, hay que iniciar los nodos con",
+  "The account's plan limits the retention": "El plan de la cuenta limita la retención",
+  "this node has no transcription provider. To get transcripts, start the nodes with":
+    "este nodo no tiene proveedor de transcripción. Para transcribir, hay que iniciar los nodos con",
 };

@@ -3,7 +3,9 @@ import {request} from "../lib/api.js";
 import {useGet} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useLayoutEffect, useRef, useState} from "../lib/preact.js";
+import {translateReason} from "../lib/reasons.js";
 import {Async, Card, Form, Notice, toast} from "../lib/ui.js";
+import {phrases} from "./reasons.js";
 import {sections} from "./sections.js";
 
 /** @typedef {import("./sections.js").Settings} Settings */
@@ -15,7 +17,7 @@ export default function SettingsTab({cliente, refresh}) {
 
   /** @param {string} id @param {Settings} saved */
   function onSaved(id, saved) {
-    setWarning({id, text: saved.warning});
+    setWarning({id, text: translateReason(saved.warning, phrases)});
     refresh();
   }
 

@@ -80,4 +80,12 @@ export default {
   "WhatsApp unlinks a device that seems unused for about a month.":
     "O WhatsApp desvincula um dispositivo que pareça sem uso por cerca de um mês.",
   "When your bot leaves a chat to a person.": "Quando seu bot passa uma conversa para um atendente.",
+  "The keyword {word} is one phrase, and matches only as a whole. List separate keywords separately.":
+    "A palavra-chave {word} é uma única frase e só vale por inteiro. Escreva cada palavra-chave em uma linha.",
+  "imported messages are deleted {time} after the import, and the phone sends them only once.":
+    "as mensagens importadas são excluídas {time} após a importação, e o celular só as envia uma vez.",
+  "To keep them, start the nodes with": "Para mantê-las, inicie os nós com",
+  "The account's plan limits the retention": "O plano da conta limita a retenção",
+  "this node has no transcription provider. To get transcripts, start the nodes with":
+    "este nó não tem provedor de transcrição. Para transcrever, inicie os nós com",
 };

@@ -29,7 +29,7 @@ export default function Usage({me, cliente}) {
   const minutes = Math.ceil(daysOf(cliente).reduce((sum, day) => sum + day.transcribed, 0) / 60);
   const periods = daysOf(cliente).map(({day, counts}, i) => {
     const label = dayFormat.format(new Date(day));
-    return {label, tick: i % 6 === 3 ? label : "", counts};
+    return {label, tick: i % 10 === 5 ? label : "", counts};
   });
 
   return html`
