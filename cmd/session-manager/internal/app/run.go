@@ -69,7 +69,6 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	registry := cmp.Or(o.Registry, prometheus.NewRegistry())
 	fds := newFDBudget(openFileLimit(), o)
-	fds.warnIfLow(o.Log)
 	ports, err := listen(ctx, o, fds, listener.NewMetrics(registry))
 	if err != nil {
 		return err
@@ -93,9 +92,10 @@ func Run(ctx context.Context, o Options) (err error) {
 	peerAuth := &peer.Authenticator{Node: o.Name, Address: peerAddress}
 	peerAuth.SetSecrets(secrets)
 
-	// The console's URL comes before the notices about converters, because a new user looks for it in the first line.
+	// The console's URL comes before the notices about this machine, because a new user looks for it in the first line.
 	o.Log.Info("listening", "page", o.consoleURL(publicAddress), "node", o.Name, "listen", ports.public.Addr().String(), "tls", o.TLS != nil,
 		"peer", ports.peer.Addr().String(), "peer_tls", o.PeerTLSStep, "version", o.Version)
+	fds.warnIfLow(o.Log)
 	o.Media.Converters = o.usableConverters(ctx)
 
 	//  2. Start the router, which reports that the node is not ready yet.
