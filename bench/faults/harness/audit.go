@@ -27,6 +27,7 @@ var notAudited = map[string]bool{
 	"settings": true, "outbox_queues": true, "outbox_files": true, "outbox_item_files": true, "erasures": true,
 	"link_tokens": true, "search_terms": true, "message_counts": true,
 	"usage_progress": true, "usage_cursors": true, "usage_days": true, "usage_placeholders": true, // any node counts usage
+	"rejected_sends": true, // written by the node that responds, because the account may have no owner
 }
 
 const auditSetup = `
