@@ -30,7 +30,7 @@ func BuildRelease(t testing.TB, commit string) string {
 
 	dir := t.TempDir()
 	archive := filepath.Join(dir, "source.tar")
-	git := exec.Command("git", "-C", top, "archive", "--output", archive, commit, "cmd", "node", "ring", "router", "go.mod", "go.sum")
+	git := exec.Command("git", "-C", top, "archive", "--output", archive, commit)
 	if out, err := git.CombinedOutput(); err != nil {
 		t.Fatalf("building commit %s needs a clone with the full git history: %v: %s", commit, err, out)
 	}
