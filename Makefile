@@ -193,9 +193,9 @@ UNRACED := ./node/store $(STORE) ./bench/... ./deploy/... ./cmd/session-manager 
 # the product's time limit.
 ifdef TEST_ALL
 UNRACED := ./bench/endtoend ./bench/faults/... ./bench/measure/... ./bench/readme ./bench/repository ./deploy/... ./node/media/inspect
-# The fault scenarios fail if an overloaded machine costs a node its lease. The benchmarks' slow tests use all CPUs, and requests beside
-# them would time out.
-ALONE   := ./bench/faults/... ./bench/measure/...
+# The fault scenarios fail if an overloaded machine costs a node its lease. The benchmarks' slow tests and the playbook's machines use all
+# CPUs, and requests beside them would time out.
+ALONE   := ./bench/faults/... ./bench/measure/... ./deploy/...
 endif
 RACED = $(filter-out $(shell $(GO) list $(UNRACED)),$(shell $(GO) list ./...))
 

@@ -47,7 +47,7 @@ jobs:
 
   test-all:
     runs-on: ubuntu-latest
-    timeout-minutes: 150
+    timeout-minutes: 330
     container:
       image: debian:12
       options: --privileged # tests create network namespaces
