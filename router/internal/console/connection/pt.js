@@ -51,7 +51,7 @@ export default {
   "Linking URL": "Link de vinculação",
   "Linking URLs revoked.": "Links de vinculação revogados.",
   "Messages are deleted here {time} after they arrive or are imported.":
-    "As mensagens são apagadas daqui {time} depois de chegarem ou serem importadas.",
+    "As mensagens são apagadas deste servidor {time} depois de chegarem ou serem importadas.",
   "Messages are kept indefinitely.": "As mensagens são mantidas por tempo indeterminado.",
   "Messages are kept until the account's storage is full.": "As mensagens são mantidas até o armazenamento da conta ficar cheio.",
   "Messages being sent": "Mensagens sendo enviadas",
