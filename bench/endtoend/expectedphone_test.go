@@ -25,7 +25,7 @@ func TestRelinkRefusesAnotherNumber(t *testing.T) {
 	b.waitText("details", "Phone last seen")
 
 	f.mustCommand(n, "POST", "/session/logout", c, http.StatusOK)
-	b.run(chromedp.Click("#expected [type=submit]"))
+	b.run(chromedp.Click("#expected button"))
 	b.waitText("expected", "can be linked")
 
 	link := f.createLink(n, c)
