@@ -74,7 +74,7 @@ func TestMessagesNameTheirKey(t *testing.T) {
 		f.waitMatches(chat, `"from_me":true`, sent)
 	}
 	shop.want(200, "GET", "/outbox", nil, sentByShop)
-	shop.want(200, "GET", "/outbox?format=csv", nil, ",shop,")
+	shop.want(200, "GET", "/outbox?format=csv", nil, ",shop,,\r\n")
 
 	shop.call(f.nodes[1], "POST", "/mcp", toolRequest("send_message", object{"to": f.ana, "text": "tool"}))
 	f.waitMatches(chat, sentByShop, sent+1)
