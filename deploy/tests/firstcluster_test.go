@@ -144,16 +144,17 @@ var replacePrimary = []string{
 		ssh -n root@$n grep send-pace /etc/session-manager.yaml | diff ~/before -
 	done`,
 	"sha256sum -c ~/secrets",
+
+	// The primary's Patroni must find the candidate at its new address.
+	"prints Successfully ssh -n root@$lost patronictl switchover --candidate $lost --force",
+	awaitRedundancy,
 	"check_traffic",
 }
 
 // followManual returns the manual's other procedures. Their examples have node1 as the primary.
 func followManual(t *testing.T) []string {
-	// The switchover is repeated, because Patroni may still have cached the address of a replaced machine.
-	const switchOver = "await prints Successfully switch_over; await prints ^node1 primary; await has_standbys"
-
+	switchOver := commands(t, "postgres.md", "Switch over") + "await prints ^node1 primary; await has_standbys"
 	return []string{
-		"switch_over() {", commands(t, "postgres.md", "Switch over"), "}",
 		"await has_standbys",
 		`if [ "$(primary)" != node1 ]; then`, switchOver, "fi",
 		"prints 'Patroni manages Postgres on node3' ssh root@node3 sh -s standby <deploy/postgres.sh",
