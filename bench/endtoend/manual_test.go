@@ -93,6 +93,15 @@ func TestManualListsItsPagesAndCopiesCommands(t *testing.T) {
 		chromedp.WaitVisible(`#all-pages [aria-current][href$="/install"]`))
 }
 
+func TestMergedPageOfTheManualOpensAtItsSection(t *testing.T) {
+	t.Parallel()
+	f := joinShared(t, cluster.SQLite, 1)
+	b := f.browse(f.Nodes()[0], "/manual/communities")
+	b.run(chromedp.WaitVisible("#communities:target"))
+
+	b.run(chromedp.Navigate(f.Nodes()[0].URL()+"/manual/conversion#metadata"), chromedp.WaitVisible("#metadata:target"))
+}
+
 // searchManual types a query, and returns the URLs of the first three results.
 func (b browser) searchManual(query string) []string {
 	b.t.Helper()

@@ -41,14 +41,14 @@ var books = []book{
 	{"Operator's manual", "deploy/docs/", "operator/", operatordocs.Files},
 }
 
-// mergedPages keeps the names of former pages working.
-var mergedPages = map[string]string{
-	"cloud-api-clients.md":   "cloud-api.md",
-	"cloud-api-reference.md": "cloud-api.md",
-	"communities.md":         "groups.md",
-	"conversion.md":          "files.md",
-	"forwarding.md":          "sending.md",
-	"phone-sync.md":          "chat-settings.md",
+// mergedPages keeps the names of former pages working. It has the page and the section that took their place.
+var mergedPages = map[string]struct{ page, anchor string }{
+	"cloud-api-clients.md":   {"cloud-api.md", "clients"},
+	"cloud-api-reference.md": {"cloud-api.md", "differences-from-metas-api"},
+	"communities.md":         {"groups.md", "communities"},
+	"conversion.md":          {"files.md", "file-conversion"},
+	"forwarding.md":          {"sending.md", "forward-a-message"},
+	"phone-sync.md":          {"chat-settings.md", "syncing-with-the-phone"},
 }
 
 // file is a page, a picture or an example program.
@@ -82,7 +82,7 @@ func (f file) browserURL() string {
 // find returns the first of the named files that exists.
 func find(names ...string) (file, bool) {
 	for _, name := range names {
-		name = cmp.Or(mergedPages[name], name)
+		name = cmp.Or(mergedPages[name].page, name)
 		for i := range books {
 			within, ok := strings.CutPrefix(name, books[i].prefix)
 			if f := (file{&books[i], within}); ok && f.exists() {
@@ -119,7 +119,7 @@ func Part(suffix string) (console.File, bool) {
 
 	root := cmp.Or(strings.Repeat("../", strings.Count(suffix, "/")), "./")
 	if page, ok := findPage(name); ok {
-		return console.File{Type: "text/html; charset=utf-8", Body: render(page, root)}, true
+		return console.File{Type: "text/html; charset=utf-8", Body: render(page, root, mergedPages[name+".md"].anchor)}, true
 	}
 
 	switch f, ok := find(name); {

@@ -123,8 +123,11 @@ func TestTextFindsAPageByAnyOfItsNames(t *testing.T) {
 func TestMergedPagesKeepTheirURLsAndNames(t *testing.T) {
 	for old, current := range mergedPages {
 		name := strings.TrimSuffix(old, ".md")
-		if _, ok := Text(name); !ok || part(t, "/"+old) != part(t, "/"+current) || !strings.Contains(part(t, "/"+name), "<article") {
-			t.Errorf("%s doesn't lead to %s", old, current)
+		if _, ok := Text(name); !ok || part(t, "/"+old) != part(t, "/"+current.page) {
+			t.Errorf("%s doesn't lead to %s", old, current.page)
+		}
+		if !strings.Contains(part(t, "/"+name), `id="`+current.anchor+`"`) {
+			t.Errorf("%s has no section %s", current.page, current.anchor)
 		}
 	}
 }

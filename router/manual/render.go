@@ -21,8 +21,8 @@ var scrollable = strings.NewReplacer("<pre>", `<pre tabindex="0">`, "<table>", `
 // languages has the pages that aren't in English.
 var languages = map[string]string{"portugues.md": "pt-BR", "espanol.md": "es"}
 
-// render returns a page as HTML. root is the relative URL of the node's root.
-func render(page file, root string) []byte {
+// render returns a page as HTML. root is the relative URL of the node's root. start is the anchor at which the page opens, if any.
+func render(page file, root, start string) []byte {
 	source := relink(page, root, file.browserURL)
 	d := parse(source)
 
@@ -33,6 +33,7 @@ func render(page file, root string) []byte {
 	var out bytes.Buffer
 	_ = layout().Execute(&out, map[string]any{
 		"Root":     root,
+		"Start":    start,
 		"Title":    d.title(),
 		"Language": cmp.Or(languages[page.name()], "en"),
 		"Groups":   sidebar(page, root),

@@ -1,4 +1,4 @@
-// The manual's list of pages, and the copy buttons of its code samples.
+// The manual's list of pages, the copy buttons of its code samples, and the section at which a page opens.
 import {copyText} from "../lib/clipboard.js";
 
 const toggle = /** @type {HTMLElement} */ (document.getElementById("show-pages"));
@@ -28,3 +28,7 @@ for (const sample of document.querySelectorAll("article pre")) {
   sample.replaceWith(frame);
   frame.append(sample, button);
 }
+
+// The URL of a merged page opens at the section that took its place, unless its fragment still exists.
+const {start} = document.body.dataset;
+if (start && !document.getElementById(location.hash.slice(1))) location.replace(`#${start}`);
