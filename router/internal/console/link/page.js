@@ -164,6 +164,7 @@ document.addEventListener("visibilitychange", () => {
 });
 setInterval(() => render(state), 1000); // for the countdown
 
+element("starting").remove();
 restore();
 translate(state.language);
 render(state);

@@ -75,5 +75,6 @@ function App() {
   return start.error && html`<main class="centered"><${ErrorState} error=${start.error} retry=${start.reload} /></main>`;
 }
 
+document.getElementById("starting")?.remove();
 document.documentElement.lang = language;
 render(html`<${App} />`, /** @type {HTMLElement} */ (document.getElementById("app")));
