@@ -88,6 +88,7 @@ func TestInterruptedAddressBookIsFetchedAgain(t *testing.T) {
 	t.Parallel()
 	const count = 2*device.CollectionBatchSize + 1
 	r := newReader(t)
+	r.engine.syncDelay = time.Hour // on a slow machine, the login's own fetch would repair the interruption first
 	watch := r.watchStatements()
 	r.fillAddressBook(count, "Eva")
 	r.linkWithKeys().waitAddressBook(count + 1)
