@@ -130,7 +130,7 @@ func TestCellsWithMixedDaysAreNoticedInAnyFormat(t *testing.T) {
 	b.composeFromFile(sheet(soon.Format("Jan 2, 2006"), soon.Format("02-01-06")), "See you tomorrow")
 	b.previewBatch()
 	b.waitNoText("batch-summary", "several dates")
-	b.waitNoText("batch-summary", "Rows where")
+	b.waitNoText("batch-summary", ": row")
 }
 
 func TestCellsWithTimesAreSelectedByDay(t *testing.T) {
@@ -148,8 +148,8 @@ func TestCellsWithUnlikelyDatesGetAWarning(t *testing.T) {
 		"46392", "0/1/1900", `<c s="1"><f>Z1</f><v>0</v></c>`, "31/2/2027")
 	b.composeFromFile(monthlyWorkbook(sheetData(rows)), "See you on {When}")
 	b.previewBatch()
-	b.waitText("batch-summary", "When is before the day of sending: 3.")
-	b.waitText("batch-summary", "When isn't a valid date: 4, 5, 6, 7.")
+	b.waitText("batch-summary", "When is before the day of sending: row 3.")
+	b.waitText("batch-summary", "When isn't a valid date: rows 4, 5, 6, 7.")
 }
 
 func TestCellsThatAreMergedCountInEachRow(t *testing.T) {
@@ -160,9 +160,9 @@ func TestCellsThatAreMergedCountInEachRow(t *testing.T) {
 		name, file, undated string
 		messages            int
 	}{
-		{"xlsx", monthlyWorkbook(merged), "5", 3},
-		{"first row hidden", monthlyWorkbook(strings.Replace(merged, "</row><row>", `</row><row hidden="1">`, 1)), "5", 2},
-		{"CSV", rows, "3, 4, 5", 1},
+		{"xlsx", monthlyWorkbook(merged), "row 5", 3},
+		{"first row hidden", monthlyWorkbook(strings.Replace(merged, "</row><row>", `</row><row hidden="1">`, 1)), "row 5", 2},
+		{"CSV", rows, "rows 3, 4, 5", 1},
 	} {
 		b.composeFromFile(c.file, "See you on {Date}")
 		b.chooseFirstDay()
@@ -195,7 +195,7 @@ func TestCellsCountOnlyIfTheyAreUsed(t *testing.T) {
 	current := sheetData(patientsWith("Fee\tAge", "10\t"+uncalculatedCell, uncalculatedCell+"\t30"))
 	b.composeFromFile(monthlyWorkbook(sheetData(strings.Repeat("a\n", 10_500)), sheetData(uncalculatedCell), current), "{Fee}")
 	b.wantBatchRows(b.previewBatch(), "2|+5551988880000|10|Ready", "3|+5551988880001|{Fee}|Missing value")
-	b.waitText("batch-summary", "Fee is a formula without a result: 3.")
+	b.waitText("batch-summary", "Fee is a formula without a result: row 3.")
 	b.waitNoText("batch-summary", "Age is")
 
 	b.run(chromedp.Click("#batch-back"))

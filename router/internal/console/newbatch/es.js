@@ -24,12 +24,12 @@ export default {
   "Name column": "Columna del nombre",
   "Shown in the results.": "Aparece en los resultados.",
   "{name} (hidden)": "{name} (oculta)",
-  "Rows where {name} is before the day of sending: {list}.": "Filas donde {name} es anterior al día del envío: {list}.",
-  "Rows where {name} isn't a valid date: {list}.": "Filas donde {name} no es una fecha válida: {list}.",
-  "Rows where {name} is empty: {list}. If the cells are merged, choose an xlsx file.":
-    "Filas donde falta {name}: {list}. Si las celdas están combinadas, elige un archivo xlsx.",
-  "Rows where {name} is a formula without a result: {list}. Save the file again in a spreadsheet program.":
-    "Filas donde {name} es una fórmula sin resultado: {list}. Vuelve a guardar el archivo en un programa de hojas de cálculo.",
+  "{name} is before the day of sending: {list}.": "{name} es anterior al día del envío: {list}.",
+  "{name} isn't a valid date: {list}.": "{name} no es una fecha válida: {list}.",
+  "{name} is empty: {list}. If the cells are merged, choose an xlsx file.":
+    "Falta {name}: {list}. Si las celdas están combinadas, elige un archivo xlsx.",
+  "{name} is a formula without a result: {list}. Save the file again in a spreadsheet program.":
+    "{name} es una fórmula sin resultado: {list}. Vuelve a guardar el archivo en un programa de hojas de cálculo.",
   "Back to the form": "Volver al formulario",
   "Batch name": "Nombre del lote",
   "Canceled or failed earlier": "Ya se canceló o falló",
@@ -185,4 +185,6 @@ export default {
     "Filas cambiadas sin marcar, que conservan su mensaje anterior: {count}.",
   "Replace that one instead": "Reemplazar ese otro",
   "Select the row to replace the earlier message.": "Marca la fila para reemplazar el mensaje anterior.",
+  "row {numbers}": "fila {numbers}",
+  "rows {numbers}": "filas {numbers}",
 };

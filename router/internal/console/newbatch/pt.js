@@ -25,12 +25,12 @@ export default {
   "Name column": "Coluna do nome",
   "Shown in the results.": "Aparece nos resultados.",
   "{name} (hidden)": "{name} (oculta)",
-  "Rows where {name} is before the day of sending: {list}.": "Linhas em que {name} é anterior ao dia do envio: {list}.",
-  "Rows where {name} isn't a valid date: {list}.": "Linhas em que {name} não é uma data válida: {list}.",
-  "Rows where {name} is empty: {list}. If the cells are merged, choose an xlsx file.":
-    "Linhas em que {name} está em branco: {list}. Se as células estiverem mescladas, escolha um arquivo xlsx.",
-  "Rows where {name} is a formula without a result: {list}. Save the file again in a spreadsheet program.":
-    "Linhas em que {name} é uma fórmula sem resultado: {list}. Salve o arquivo de novo em um editor de planilhas.",
+  "{name} is before the day of sending: {list}.": "{name} é anterior ao dia do envio: {list}.",
+  "{name} isn't a valid date: {list}.": "{name} não é uma data válida: {list}.",
+  "{name} is empty: {list}. If the cells are merged, choose an xlsx file.":
+    "{name} está em branco: {list}. Se as células estiverem mescladas, escolha um arquivo xlsx.",
+  "{name} is a formula without a result: {list}. Save the file again in a spreadsheet program.":
+    "{name} é uma fórmula sem resultado: {list}. Salve o arquivo de novo em um editor de planilhas.",
   "Back to the form": "Voltar ao formulário",
   "Batch name": "Nome do lote",
   "Canceled or failed earlier": "Já cancelada ou com falha",
@@ -92,7 +92,7 @@ export default {
   "Sheet": "Planilha",
   "Status": "Status",
   "Text|batch": "Texto",
-  "That time has passed. Clear it to send the text now.": "Esse horário já passou. Apague-o para enviar o texto agora.",
+  "That time has passed. Clear it to send the text now.": "Esse horário já passou. Apague-o para enviar agora.",
   "The account's limits will probably let some of these messages expire.":
     "Com os limites da conta, é provável que algumas destas mensagens expirem.",
   "The area code or some digits are missing.": "Falta o DDD ou algum dígito.",
@@ -185,4 +185,6 @@ export default {
     "Linhas alteradas que não estão selecionadas e mantêm a mensagem anterior: {count}.",
   "Replace that one instead": "Substituir essa outra",
   "Select the row to replace the earlier message.": "Selecione a linha para substituir a mensagem anterior.",
+  "row {numbers}": "linha {numbers}",
+  "rows {numbers}": "linhas {numbers}",
 };

@@ -8,9 +8,13 @@ import {cellOf, usesColumn} from "./table.js";
 
 const birthName = /birth|\bborn\b|\bdob\b|\bnac(\b|im)|\bnasc|cumple|anivers|naissance|geburt|lahir|doğum|urodz/i;
 
-/** about returns a warning if there are rows for it. @param {Row[]} rows @param {(numbers: string) => string} sentence */
-const about = (rows, sentence) =>
-  rows.length ? [sentence(rows.slice(0, 10).map(({row}) => row).join(", ") + (rows.length > 10 ? ", …" : ""))] : [];
+/** about returns a warning if there are rows for it. @param {Row[]} rows @param {(list: string) => string} sentence */
+function about(rows, sentence) {
+  if (!rows.length) return [];
+
+  const numbers = rows.slice(0, 10).map(({row}) => row).join(", ") + (rows.length > 10 ? ", …" : "");
+  return [sentence(rows.length === 1 ? t("row {numbers}", {numbers}) : t("rows {numbers}", {numbers}))];
+}
 
 /**
  * appointmentColumns tells appointments from births and earlier visits. It returns the columns with a day that is yet to come, or else
@@ -49,15 +53,15 @@ export function warningsOf({columns, rows}, selected, dates, draft) {
     const empty = undated.filter(row => !cellOf(row, columns, name));
     const invalid = undated.filter(row => cellOf(row, columns, name));
     warnings.push(
-      ...about(past, list => t("Rows where {name} is before the day of sending: {list}.", {name, list})),
-      ...about(invalid, list => t("Rows where {name} isn't a valid date: {list}.", {name, list})),
-      ...about(empty, list => t("Rows where {name} is empty: {list}. If the cells are merged, choose an xlsx file.", {name, list})));
+      ...about(past, list => t("{name} is before the day of sending: {list}.", {name, list})),
+      ...about(invalid, list => t("{name} isn't a valid date: {list}.", {name, list})),
+      ...about(empty, list => t("{name} is empty: {list}. If the cells are merged, choose an xlsx file.", {name, list})));
   }
 
   for (const name of columns.filter(column => usesColumn(draft, column))) {
     const uncalculated = rowsFor(name).filter(row => row.details?.[columns.indexOf(name)]?.uncalculated);
     warnings.push(...about(uncalculated, list =>
-      t("Rows where {name} is a formula without a result: {list}. Save the file again in a spreadsheet program.", {name, list})));
+      t("{name} is a formula without a result: {list}. Save the file again in a spreadsheet program.", {name, list})));
   }
   return warnings;
 }

@@ -67,7 +67,7 @@ export default {
   "Request ID": "ID da requisição",
   "Replaced|item": "Substituída",
   "Replaced|items": "Substituídas",
-  "Schedule a text": "Agendar um texto",
+  "Schedule a text": "Agendar mensagem",
   "Scheduled for {time}.": "Agendada para {time}.",
   "Send at": "Enviar em",
   "Sending|item": "Enviando",
@@ -79,7 +79,7 @@ export default {
   "Showing only: {filter}": "Mostrando só: {filter}",
   "Status": "Status",
   "Tag": "Tag",
-  "That time has passed. Clear it to send the text now.": "Esse horário já passou. Apague-o para enviar o texto agora.",
+  "That time has passed. Clear it to send the text now.": "Esse horário já passou. Apague-o para enviar agora.",
   "The message to {recipient} won't be sent.": "A mensagem para {recipient} não será enviada.",
   "The outbox holds messages until they are due, and sends them at the account's pace, even if it is offline when you add them.":
     "A fila guarda as mensagens até a hora marcada e as envia no ritmo da conta, mesmo que ela esteja offline quando você as adicionar.",
