@@ -61,6 +61,7 @@ func TestManualInTheBrowser(t *testing.T) {
 
 		for query, page := range map[string]string{
 			"send image": "files", "backup": "operator/backups", "ban": "bans", "Excel": "reminders", "webhook not firing": "symptoms",
+			"webhook nao funciona": "portugues", "planilha": "portugues",
 		} {
 			found := b.searchManual(query)
 			if !slices.ContainsFunc(found, func(link string) bool { return strings.HasPrefix(link, root+"/manual/"+page+"#") }) {

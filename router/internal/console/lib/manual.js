@@ -1,4 +1,5 @@
 // Links to the manual. A page is named by its source file, and console_test.go checks that it exists.
+import {language} from "./i18n.js";
 
 /** The page that explains each section of the console and each tab of an account. @type {Map<string | undefined, string>} */
 const helpPages = new Map([
@@ -25,3 +26,6 @@ export const manualURL = file => file.replace("router/docs", "manual").replace("
 
 /** helpURL returns the URL of the page that explains a section or a tab. @param {string} [view] */
 export const helpURL = view => manualURL(helpPages.get(view) ?? "router/docs/console.md");
+
+/** The URL of the manual's first page in the user's language. */
+export const startURL = manualURL({es: "router/docs/espanol.md", pt: "router/docs/portugues.md"}[language] ?? "router/docs");

@@ -4,7 +4,7 @@ import {request} from "../lib/api.js";
 import {Area} from "../lib/area.js";
 import {useLoad, useWindowEvent} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
-import {helpURL} from "../lib/manual.js";
+import {helpURL, startURL} from "../lib/manual.js";
 import {html, useEffect, useRef, useState} from "../lib/preact.js";
 import {href, useRoute} from "../lib/route.js";
 import {Button, Empty, Icon, Notice, PageHeader} from "../lib/ui.js";
@@ -86,7 +86,7 @@ function Sidebar({me, section, help, searched, onSignOut}) {
         <${Icon} name=${s.icon} />${s.name === "accounts" && me.accounts.length === 1 ? t("Account") : s.label}
       </a>`)}
       <a id="to-help" href=${help} target="_blank"><${Icon} name="info" />${t("Help for this page")}</a>
-      <a id="to-manual" href="manual" target="_blank"><${Icon} name="book" />${t("Manual")}</a>
+      <a id="to-manual" href=${startURL} target="_blank"><${Icon} name="book" />${t("Manual")}</a>
       <a id="to-docs" href="docs"><${Icon} name="file" />${t("API reference")}</a>
     </nav>
     <${LanguageMenu} />
