@@ -42,12 +42,26 @@ func (b browser) translate(text string) string {
 const overflowScript = `[...document.querySelectorAll("html, dialog, [role=menu], .button, .badge")]
 	.filter(e => e.clientWidth > 0 && e.scrollWidth > e.clientWidth + 1).map(e => e.localName + ": " + e.innerText.slice(0, 60))`
 
-// Portuguese is longer than English. To look at the views, run the test with -artifacts, which keeps a picture of each.
+// wantToFitAPhone checks the current view at 390 pixels. With -artifacts, the test keeps a picture of it.
+func (b browser) wantToFitAPhone(name string) {
+	b.t.Helper()
+	b.run(chromedp.EmulateViewport(390, 900))
+	picture, err := chromedp.Run(b.ctx, chromedp.FullScreenshot(100))
+	b.must(err)
+	b.must(os.WriteFile(filepath.Join(b.t.ArtifactDir(), name+".png"), picture, 0o600))
+
+	found, err := chromedp.Run(b.ctx, chromedp.Evaluate[[]string](overflowScript))
+	b.must(err)
+	if len(found) > 0 {
+		b.t.Errorf("%s: these overflow: %q", name, found)
+	}
+}
+
+// Portuguese is longer than English.
 func TestConsoleInPortugueseFitsAPhone(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
 	f, ops := startAccountWithKeys(t, 51, cluster.AllowPrivate)
-	pictures := t.ArtifactDir()
 
 	runPage := func(name, path string, open func(b browser)) {
 		t.Run(name, func(t *testing.T) {
@@ -55,17 +69,7 @@ func TestConsoleInPortugueseFitsAPhone(t *testing.T) {
 			view.t = t
 			b := view.browse(f.Nodes()[0], path)
 			open(b)
-
-			b.run(chromedp.EmulateViewport(390, 900))
-			picture, err := chromedp.Run(b.ctx, chromedp.FullScreenshot(100))
-			b.must(err)
-			b.must(os.WriteFile(filepath.Join(pictures, name+".png"), picture, 0o600))
-
-			found, err := chromedp.Run(b.ctx, chromedp.Evaluate[[]string](overflowScript))
-			b.must(err)
-			if len(found) > 0 {
-				t.Errorf("these overflow: %q", found)
-			}
+			b.wantToFitAPhone(name)
 		})
 	}
 	run := func(name, fragment string, open func(b browser)) {
@@ -96,6 +100,23 @@ func TestConsoleInPortugueseFitsAPhone(t *testing.T) {
 		b.run(chromedp.SendKeys("#reply", "Oi"+kb.Enter))
 		b.waitText("composer", "This number isn't on WhatsApp.")
 	})
+	run("an invalid webhook", "#/accounts/51/webhooks", func(b browser) {
+		b.signIn(ops.APIKey)
+		b.run(chromedp.EmulateViewport(390, 900), chromedp.Click("#add-webhook"), chromedp.SendKeys("dialog [name=url]", "app:80"+kb.Enter))
+		b.waitText("main", "url deve começar com http://")
+		b.waitScript(`document.querySelector("dialog [role=alert]").getBoundingClientRect().bottom < innerHeight`)
+	})
+	run("mistakes in the settings", "#/accounts/51/settings", func(b browser) {
+		b.signIn(ops.APIKey)
+		b.run(chromedp.SendKeys("#proxy", "proxy:8080"+kb.Enter))
+		b.waitText("settings-general", "o proxy deve ser socks5://")
+
+		b.run(chromedp.SendKeys("#expected_phone", "(11) 98765-4321"+kb.Enter))
+		b.waitText("settings-linking", "Digite um telefone com o código do país")
+
+		b.run(chromedp.SendKeys("#opt_out_keywords", "sair, parar"), chromedp.Click("#settings-opt-outs [type=submit]"))
+		b.waitText("settings-warning", "A palavra-chave")
+	})
 
 	link := f.doAs(f.Nodes()[0], ops.APIKey, "POST /session/link", "", "X-Cliente-Id: 91").URL
 	runPage("linking page with a QR code", link, func(b browser) { b.run(chromedp.Click("button[lang=pt]"), chromedp.WaitVisible("#qr")) })
@@ -103,5 +124,26 @@ func TestConsoleInPortugueseFitsAPhone(t *testing.T) {
 		b.run(chromedp.Click("button[lang=pt]"), chromedp.Click("#by-code"), chromedp.SendKeys("#phone", b.addPhone("Eva")+kb.Enter))
 		b.waitText("code", "-")
 	})
+	runPage("linking page without a country code", link, func(b browser) {
+		b.run(chromedp.Click("button[lang=pt]"), chromedp.Click("#by-code"), chromedp.SendKeys("#phone", "(11) 98765-4321"+kb.Enter))
+		b.waitText("phone-error", "começar com o código do país")
+	})
 	runPage("manual", "/manual/portugues", func(b browser) { b.run(chromedp.WaitVisible("article")) })
+}
+
+func TestEmulatedConsoleInPortugueseFitsAPhone(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	f := startCluster(t, 0, cluster.Options{Nodes: 2, RefreshCodes: true, NodeArgs: []string{"--emulator-console"}})
+	b := f.browse(f.Nodes()[0], "/").inPortuguese()
+	b.run(chromedp.WaitVisible(`#to-manual[href="manual/portugues"]`), chromedp.WaitVisible("#link-emulated"))
+	b.wantToFitAPhone("start")
+
+	b.run(chromedp.Click("#link-emulated"), chromedp.SendKeys("#contact-text", "Bom dia"+kb.Enter))
+	b.waitText("messages", "Bom dia")
+	b.wantToFitAPhone("both sides of a chat")
+
+	b = b.newTab(f.Nodes()[0].URL() + "/#/accounts/51/inbox/5491100000001")
+	b.run(chromedp.Click("#try-failover"), chromedp.WaitVisible("#other-console, #kill-command"))
+	b.wantToFitAPhone("trying a failover")
 }

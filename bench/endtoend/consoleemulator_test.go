@@ -109,6 +109,11 @@ func TestConsoleExplainsANumberWithoutAnEmulatedPhone(t *testing.T) {
 	b.waitText("messages", "Here I am")
 	b.run(chromedp.SendKeys("#reply", kb.Enter))
 	b.waitText("messages", "First try")
+
+	b.run(chromedp.Click("#new-chat"), chromedp.SendKeys("#to", "(11) 98765-4321"+kb.Enter))
+	b.waitText("inbox", "Enter a phone number with its country code")
+	b.run(chromedp.SendKeys("dialog [name=country]", "BR"+kb.Enter))
+	b.waitText("inbox", "No emulated phone has that number")
 }
 
 func TestEmulatedConsoleIsAccessible(t *testing.T) {

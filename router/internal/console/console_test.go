@@ -104,7 +104,7 @@ func TestReasonsMatchTheNodesWording(t *testing.T) {
 	for _, dir := range []string{
 		"node/account", "node/chatwoot", "node/codes", "node/events/webhook", "node/lib/netguard", "node/session", "node/session/internal/conn",
 		"node/session/internal/lifecycle", "node/store/webhooks", "router/admin", "router/keys", "cmd/session-manager/internal/app",
-		"cmd/session-manager/internal/redundancy", "router/api",
+		"cmd/session-manager/internal/redundancy", "router/api", "router/api/outbox", "node/lib/phonenumber",
 	} {
 		names, _ := filepath.Glob("../../../" + dir + "/*.go") // the pattern is valid
 		for _, name := range slices.DeleteFunc(names, func(name string) bool { return strings.HasSuffix(name, "_test.go") }) {

@@ -1,7 +1,7 @@
 // Links a phone by QR code or pairing code, or by passkey if WhatsApp requires one.
 import {LinkButton} from "../emulator/link.js";
 import {nullOn, request} from "../lib/api.js";
-import {exampleNumber} from "../lib/country.js";
+import {checkedNumber, exampleNumber} from "../lib/country.js";
 import {useLoad, useNow} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useEffect, useState} from "../lib/preact.js";
@@ -58,7 +58,11 @@ function PairingCode({cliente}) {
   const [issued, setIssued] = useState(/** @type {import("#api").PairingCode | null} */ (null));
   const now = useNow(1000), seconds = issued ? Math.round((Date.parse(issued.expires_at) - now) / 1000) : 0;
   /** @param {FormData} data */
-  const getCode = async data => setIssued(await request("POST", "pairing-code", {cliente, body: {phone: data.get("phone")}}));
+  async function getCode(data) {
+    const phone = checkedNumber(data.get("phone"));
+    setIssued(await request("POST", "pairing-code", {cliente, body: {phone}}));
+  }
+
   return html`<div class="stack account-typed">
     <h3>${t("Or link with a phone number")}</h3>
     <${Form} id="typed" submit=${t("Get code")} onSubmit=${getCode}>

@@ -64,7 +64,6 @@ export default {
     "Una marca: WhatsApp tiene el mensaje, pero ningún teléfono lo confirmó. Puede estar sin conexión o haber bloqueado este número.",
   "Only the phone can show the latest edit.": "Solo el teléfono puede mostrar la última edición.",
   "Enlarge": "Ampliar",
-  "Enter a phone number with its country code, such as {example}.": "Escribe un número de teléfono con su código de país, como {example}.",
   "Erase data": "Borrar datos",
   "Erase the data of {name}?": "¿Borrar los datos de {name}?",
   "Erase their data": "Borrar sus datos",
@@ -239,4 +238,6 @@ export default {
   "{name} needs a person": "{name} necesita atención",
   "{n} attempts": "{n} intentos",
   "{price} each": "{price} c/u",
+  "No emulated phone has that number. To play a new contact, type the number with a + and its country code.":
+    "Ningún teléfono emulado tiene ese número. Para simular un contacto nuevo, escribe el número con + y su código de país.",
 };

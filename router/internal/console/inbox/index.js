@@ -84,6 +84,7 @@ function Panes({inbox, me, cliente, account, query, path: [address = "", message
           ${t("Opening a chat doesn't send read receipts.")}
         <//>
       </div>`}
-    ${isAsking && html`<${NewChat} client=${inbox.client} onOpen=${openNumber} onClose=${() => setAsking(false)} />`}
+    ${isAsking && html`<${NewChat} client=${inbox.client} isEmulated=${me.isEmulated} onOpen=${openNumber}
+      onClose=${() => setAsking(false)} />`}
   </div>`;
 }

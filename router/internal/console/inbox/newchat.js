@@ -1,6 +1,6 @@
 // Writing to a phone number that has no chat yet.
 import {rejectionText} from "../lib/causes.js";
-import {CountryField, defaultCountry, exampleNumber} from "../lib/country.js";
+import {checkedNumber, CountryField, defaultCountry, exampleNumber, missingCountryCode} from "../lib/country.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {Card, Dialog, Field, Form, toast} from "../lib/ui.js";
@@ -9,22 +9,25 @@ import {Composer} from "./composer.js";
 
 /**
  * NewChat asks for a number. It looks up only a number that may lack its country code, because a chat needs the full number.
- * @param {{client: import("./client.js").Client, onOpen: (number: string) => void, onClose: () => void}} props
+ * @param {{client: import("./client.js").Client, isEmulated: boolean, onOpen: (number: string) => void, onClose: () => void}} props
  */
-export function NewChat({client, onOpen, onClose}) {
+export function NewChat({client, isEmulated, onOpen, onClose}) {
+  const unknown = isEmulated ? t("No emulated phone has that number. To play a new contact, type the number with a + and its country code.")
+    : t("That number isn't on WhatsApp.");
+
   /** @param {FormData} data */
   async function open(data) {
-    const typed = String(data.get("to"));
     const country = defaultCountry(client.cliente);
+    const typed = checkedNumber(data.get("to"), country);
     if (country && !typed.includes("+")) {
       const found = await client.lookUp(typed, country);
-      if (!found.exists || !found.phone) throw new Error(found.error ? rejectionText(found.error) : t("That number isn't on WhatsApp."));
+      if (!found.exists || !found.phone) throw new Error(found.error ? rejectionText(found.error) : unknown);
       onOpen(found.phone);
       return;
     }
 
     const number = typedNumber(typed);
-    if (!number) throw new Error(t("Enter a phone number with its country code, such as {example}.", {example: exampleNumber}));
+    if (!number) throw missingCountryCode();
     onOpen(number);
   }
   return html`<${Dialog} title=${t("New chat")} onClose=${onClose}>
@@ -42,7 +45,12 @@ export function SendOnly({inbox}) {
   const [to, setTo] = useState(""), draft = inbox.draftFor("");
   async function send() {
     const done = draft.content.sendAt ? t("Message scheduled.") : t("Message sent.");
-    if (await draft.send(to.trim(), (body, key) => inbox.client.send(body, key, defaultCountry(inbox.client.cliente)))) toast(done);
+    const country = defaultCountry(inbox.client.cliente);
+    const isSent = await draft.send(to.trim(), (body, key) => {
+      checkedNumber(to, country); // the draft shows its error
+      return inbox.client.send(body, key, country);
+    });
+    if (isSent) toast(done);
   }
   return html`<${Card} class="inbox-send-only" title=${t("Send a message")}
     description=${t("Your API key can send messages, but it needs the read scope to show chats.")}>

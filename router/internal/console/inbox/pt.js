@@ -14,7 +14,7 @@ export default {
   "Add a caption": "Adicione uma legenda",
   "Add opt-out": "Descadastrar",
   "Add {name} to the opt-out list?": "Adicionar {name} à lista de descadastros?",
-  "Agent|origin": "Agente",
+  "Agent|origin": "Atendente",
   "All unanswered messages": "Todas as mensagens sem resposta",
   "Allow notifications for this site in your browser's settings.": "Permita as notificações deste site nas configurações do navegador.",
   "All|chats": "Todas",
@@ -64,7 +64,6 @@ export default {
     "Um tique: o WhatsApp recebeu a mensagem, mas nenhum celular a confirmou. O celular pode estar offline ou ter bloqueado este número.",
   "Only the phone can show the latest edit.": "Só o celular pode mostrar a última edição.",
   "Enlarge": "Ampliar",
-  "Enter a phone number with its country code, such as {example}.": "Digite um telefone com o código do país, como {example}.",
   "Erase data": "Apagar dados",
   "Erase the data of {name}?": "Apagar os dados de {name}?",
   "Erase their data": "Apagar os dados da pessoa",
@@ -171,7 +170,7 @@ export default {
   "Show more messages": "Mostrar mais mensagens",
   "Status update": "Atualização de status",
   "Sticker": "Figurinha",
-  "That number isn't on WhatsApp.": "Esse número não está no WhatsApp.",
+  "That number isn't on WhatsApp.": "Este número não está no WhatsApp.",
   "The account will stop sending messages to this person.": "A conta deixará de enviar mensagens para esta pessoa.",
   "The bot is paused in this chat until {time}.": "O bot está pausado nesta conversa até {time}.",
   "The bot won't answer in this chat. You can hand it back at any time.":
@@ -240,4 +239,6 @@ export default {
   "{name} needs a person": "{name} aguarda atendente",
   "{n} attempts": "{n} tentativas",
   "{price} each": "{price} cada",
+  "No emulated phone has that number. To play a new contact, type the number with a + and its country code.":
+    "Nenhum celular emulado tem este número. Para simular um novo contato, digite o número com + e o código do país.",
 };

@@ -40,7 +40,8 @@ export function CreateKey({onCreated, onClose}) {
   if (created) return html`<${Dialog} title=${t("API key created")} onClose=${onClose}><${Secrets} of=${created} onDone=${onClose} /><//>`;
   return html`<${Dialog} title=${t("Create API key")} onClose=${onClose}>
     <${Form} submit=${t("Create key")} onSubmit=${create} onCancel=${onClose}>
-      <${Field} label=${t("Name")} hint=${t("Letters, digits, dots, dashes and underscores. The audit log shows this name.")}>
+      <${Field} label=${t("Name")}
+        hint=${t("Letters, digits, dots, dashes and underscores, without accents or spaces. The audit log shows this name.")}>
         <input id="key-name" name="name" required maxlength="64" pattern=${"[A-Za-z0-9._\\-]+"} autocomplete="off" autocapitalize="off" />
       <//>
       <${AccessFields} initial=${{clientes: "", scopes: "read,send"}} isChatLimited=${isChatLimited}>

@@ -46,8 +46,6 @@ export default {
   "Keys from a node's --admin-key, --admin-key-file or --api-keys-file aren't listed.":
     "Las claves de --admin-key, --admin-key-file o --api-keys-file de un nodo no aparecen aquí.",
   "Last used": "Último uso",
-  "Letters, digits, dots, dashes and underscores. The audit log shows this name.":
-    "Letras, dígitos, puntos, guiones y guiones bajos. El registro de auditoría muestra este nombre.",
   "Limit the key to specific chats": "Limitar la clave a chats específicos",
   "Link, stop and delete accounts, and change their settings.": "Vincular, detener y eliminar cuentas, y cambiar su configuración.",
   "Linking URLs that will stop working: {n}": "Enlaces de vinculación que dejarán de funcionar: {n}",
@@ -100,4 +98,6 @@ export default {
   "You": "Tú",
   "You are signed in with this key, so you will be signed out.": "Iniciaste sesión con esta clave, así que se cerrará tu sesión.",
   "{list} and {n} more": "{list} y {n} más",
+  "Letters, digits, dots, dashes and underscores, without accents or spaces. The audit log shows this name.":
+    "Letras, dígitos, puntos, guiones y guiones bajos, sin acentos ni espacios. El registro de auditoría muestra este nombre.",
 };

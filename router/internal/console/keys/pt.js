@@ -47,8 +47,6 @@ export default {
   "Keys from a node's --admin-key, --admin-key-file or --api-keys-file aren't listed.":
     "As chaves de --admin-key, --admin-key-file e --api-keys-file não são listadas.",
   "Last used": "Último uso",
-  "Letters, digits, dots, dashes and underscores. The audit log shows this name.":
-    "Letras, números, pontos, hifens e sublinhados. Este nome aparece na auditoria.",
   "Limit the key to specific chats": "Limitar a chave a conversas específicas",
   "Link, stop and delete accounts, and change their settings.": "Vincular, parar e excluir contas, e alterar suas configurações.",
   "Linking URLs that will stop working: {n}": "Links de vinculação que deixarão de funcionar: {n}",
@@ -101,4 +99,6 @@ export default {
   "You": "Você",
   "You are signed in with this key, so you will be signed out.": "Você entrou com esta chave, então sua sessão será encerrada.",
   "{list} and {n} more": "{list} e mais {n}",
+  "Letters, digits, dots, dashes and underscores, without accents or spaces. The audit log shows this name.":
+    "Letras, números, pontos, hifens e sublinhados, sem acentos nem espaços. Este nome aparece na auditoria.",
 };

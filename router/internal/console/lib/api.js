@@ -1,6 +1,7 @@
 // A client for the public API of the node that served the page.
 import {withoutRoutes} from "./format.js";
 import {t} from "./i18n.js";
+import {translateReason} from "./reasons.js";
 
 // Paths are resolved against this module's URL, so that the console also works behind a proxy that adds a path prefix.
 const base = new URL("../../", import.meta.url);
@@ -32,7 +33,7 @@ export const isSignOut = e => e.key === storageKey && e.oldValue === key;
 export class ApiError extends Error {
   /** @param {string} message @param {number} status @param {{code?: string, retryable?: boolean}} [body] */
   constructor(message, status, body = {}) {
-    super(withoutRoutes(message));
+    super(withoutRoutes(translateReason(message)));
     this.status = status;
     this.code = body.code ?? "";
     this.retryable = body.retryable ?? status === 0;

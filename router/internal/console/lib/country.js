@@ -1,10 +1,26 @@
 // The country of phone numbers that are typed without a country code. The browser remembers it for each account, because another
 // account's country would turn them into the numbers of strangers.
+import {ApiError} from "./api.js";
 import {Field} from "./forms.js";
 import {t} from "./i18n.js";
 import {html} from "./preact.js";
 
 export const exampleNumber = t("+54 9 11 0000 0001");
+
+/** missingCountryCode returns an error that counts as a node's rejection, because nothing was sent. */
+export const missingCountryCode = () =>
+  new ApiError(t("Enter a phone number with its country code, such as {example}.", {example: exampleNumber}), 400);
+
+/**
+ * checkedNumber returns a typed number without the spaces around it. Without a country, it throws for a number such as (11) 98765-4321,
+ * whose area code the API would read as a country code.
+ * @param {FormDataEntryValue | null} typed @param {string} [country]
+ */
+export function checkedNumber(typed, country) {
+  const number = String(typed ?? "").trim();
+  if (!country && /^\(\d/.test(number)) throw missingCountryCode();
+  return number;
+}
 
 /** @param {string} cliente */
 const storageKey = cliente => `session-manager.country.${cliente}`;

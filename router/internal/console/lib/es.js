@@ -226,4 +226,29 @@ export default {
   "i/o timeout": "tiempo agotado",
   "tls: failed to verify certificate": "no se pudo verificar el certificado",
   "+54 9 11 0000 0001": "+54 9 11 0000 0001",
+  "invalid webhook": "Webhook no válido",
+  "must start with http:// or https:// and have a host; a port must be between 1 and 65535":
+    "debe empezar con http:// o https:// y tener un host; el puerto debe estar entre 1 y 65535",
+  "use a public URL, or start the nodes with": "usa una URL pública o inicia los nodos con",
+  "the limit of {n} webhooks is reached; delete one before you create another":
+    "se alcanzó el límite de {n} webhooks; elimina uno antes de crear otro",
+  "events must name at least one event, or": "elige al menos un evento, o",
+  "has an invalid name or value": "tiene un nombre o un valor no válido",
+  "is reserved and can't be set": "está reservado y no se puede definir",
+  "invalid setting": "Configuración no válida",
+  "must be an IANA time zone such as {zone} or {other}, not": "debe ser una zona horaria de la lista, como {zone} o {other}, y no",
+  "and sending_hours.to must differ; a whole day is from {start} to":
+    "y sending_hours.to (el inicio y el fin) deben ser distintos; un día entero va de {start} a",
+  "sending_hours.days must not be empty; omit it to send on every day": "elige al menos un día",
+  "cannot be in both opt_out_keywords and opt_in_keywords; case, accents, punctuation and spaces are ignored":
+    "no puede estar en las dos listas; se ignoran las mayúsculas, los acentos, la puntuación y los espacios",
+  "proxy must be {socks} or {http}, optionally with USER:PASSWORD@ before the host":
+    "el proxy debe ser {socks} o {http}, opcionalmente con USUARIO:CONTRASEÑA@ antes del host",
+  "a private proxy requires a key with the operator scope": "un proxy privado requiere una clave con el permiso operator",
+  "is not a phone number": "no es un número de teléfono",
+  "begins with 0 instead of a country code": "empieza con 0 en lugar de un código de país",
+  "send_at must be at most 90 days ahead": "El envío se puede programar con hasta 90 días de anticipación",
+  "tls: first record does not look like a TLS handshake": "el servidor no usa HTTPS en este puerto",
+  "http: server gave HTTP response to HTTPS client": "el servidor no usa HTTPS en este puerto",
+  "Enter a phone number with its country code, such as {example}.": "Escribe un número de teléfono con su código de país, como {example}.",
 };

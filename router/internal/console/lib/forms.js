@@ -5,7 +5,7 @@ import {formatCount} from "./format.js";
 import {t} from "./i18n.js";
 import {Icon} from "./icons.js";
 import {Notice} from "./layout.js";
-import {cloneElement, html, useId, useState} from "./preact.js";
+import {cloneElement, html, useId, useLayoutEffect, useRef, useState} from "./preact.js";
 
 /**
  * Form calls onSubmit with its data. It shows an error above its buttons, and keeps what the user typed.
@@ -14,6 +14,12 @@ import {cloneElement, html, useId, useState} from "./preact.js";
  */
 export function Form({submit, onSubmit, onCancel, danger, dismiss = t("Cancel"), class: extra = "", children, ...rest}) {
   const [{busy, error}, setState] = useState({busy: false, error: ""});
+
+  // In a long form, the error may appear outside the screen.
+  const actions = useRef(/** @type {HTMLElement | null} */ (null));
+  useLayoutEffect(() => {
+    if (error) actions.current?.scrollIntoView({block: "nearest"});
+  }, [error]);
 
   /** @param {SubmitEvent} event */
   async function run(event) {
@@ -31,7 +37,7 @@ export function Form({submit, onSubmit, onCancel, danger, dismiss = t("Cancel"),
   return html`<form class="form ${extra}" onSubmit=${run} ...${rest}>
     ${children}
     ${error && html`<${Notice} tone="bad" role="alert">${error}<//>`}
-    <div class="form-actions">
+    <div class="form-actions" ref=${actions}>
       ${onCancel && html`<${Button} onClick=${onCancel}>${dismiss}<//>`}
       <${Button} type="submit" kind=${danger ? "danger" : "primary"} busy=${busy}>${submit}<//>
     </div>

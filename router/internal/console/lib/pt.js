@@ -38,7 +38,7 @@ export default {
   "Country": "País",
   "Data sent to this account crashed a node, so the account is paused. Other accounts keep running.":
     "Dados enviados a esta conta derrubaram um nó, por isso ela está pausada. As outras contas continuam funcionando.",
-  "Dismiss": "Dispensar",
+  "Dismiss": "Fechar",
   "Error": "Erro",
   "Failing|accounts": "Com falha",
   "If it stays offline, WhatsApp will unlink it on {day}.": "Se ela continuar offline, o WhatsApp vai desvinculá-la em {day}.",
@@ -228,4 +228,30 @@ export default {
   "i/o timeout": "tempo limite excedido",
   "tls: failed to verify certificate": "não foi possível verificar o certificado",
   "+54 9 11 0000 0001": "+55 11 90000-0001",
+  "invalid webhook": "Webhook inválido",
+  "must start with http:// or https:// and have a host; a port must be between 1 and 65535":
+    "deve começar com http:// ou https:// e ter um host; a porta deve estar entre 1 e 65535",
+  "use a public URL, or start the nodes with": "use uma URL pública ou inicie os nós com",
+  "the limit of {n} webhooks is reached; delete one before you create another":
+    "o limite de {n} webhooks foi atingido; exclua um antes de criar outro",
+  "events must name at least one event, or": "escolha pelo menos um evento, ou",
+  "has an invalid name or value": "tem um nome ou valor inválido",
+  "is reserved and can't be set": "é reservado e não pode ser definido",
+  "invalid setting": "Configuração inválida",
+  "must be an IANA time zone such as {zone} or {other}, not":
+    "deve ser um fuso horário da lista, como “America/Sao_Paulo”, {zone} ou {other}, e não",
+  "and sending_hours.to must differ; a whole day is from {start} to":
+    "e sending_hours.to (o início e o fim) devem ser diferentes; um dia inteiro vai de {start} a",
+  "sending_hours.days must not be empty; omit it to send on every day": "escolha pelo menos um dia",
+  "cannot be in both opt_out_keywords and opt_in_keywords; case, accents, punctuation and spaces are ignored":
+    "não pode estar nas duas listas; maiúsculas, acentos, pontuação e espaços são ignorados",
+  "proxy must be {socks} or {http}, optionally with USER:PASSWORD@ before the host":
+    "o proxy deve ser {socks} ou {http}, opcionalmente com USUÁRIO:SENHA@ antes do host",
+  "a private proxy requires a key with the operator scope": "um proxy privado exige uma chave com o escopo operator",
+  "is not a phone number": "não é um número de telefone",
+  "begins with 0 instead of a country code": "começa com 0 em vez do código do país",
+  "send_at must be at most 90 days ahead": "O envio pode ser agendado com até 90 dias de antecedência",
+  "tls: first record does not look like a TLS handshake": "o servidor não usa HTTPS nesta porta",
+  "http: server gave HTTP response to HTTPS client": "o servidor não usa HTTPS nesta porta",
+  "Enter a phone number with its country code, such as {example}.": "Digite um telefone com o código do país, como {example}.",
 };

@@ -1,4 +1,4 @@
-// Translates why a connection was lost or a webhook fails. Nodes store these reasons as English texts, which join phrases and details.
+// Translates why a connection was lost, a webhook fails or an input is invalid. Nodes give English texts that join phrases and details.
 import {t as translate} from "./i18n.js";
 
 /** t pairs a phrase with a pattern that finds it. It has this name so that the test of the translations sees it. */
@@ -65,6 +65,29 @@ const nodePhrases = [
   t("save the bridge again with a valid key"),
 ];
 
+/** The mistakes that a form can't catch before the node does. */
+const inputPhrases = [
+  t("invalid webhook"),
+  t("must start with http:// or https:// and have a host; a port must be between 1 and 65535"),
+  t("use a public URL, or start the nodes with"),
+  t("the limit of {n} webhooks is reached; delete one before you create another"),
+  t("events must name at least one event, or"),
+  t("has an invalid name or value"),
+  t("is reserved and can't be set"),
+
+  t("invalid setting"),
+  t("must be an IANA time zone such as {zone} or {other}, not"),
+  t("and sending_hours.to must differ; a whole day is from {start} to"),
+  t("sending_hours.days must not be empty; omit it to send on every day"),
+  t("cannot be in both opt_out_keywords and opt_in_keywords; case, accents, punctuation and spaces are ignored"),
+  t("proxy must be {socks} or {http}, optionally with USER:PASSWORD@ before the host"),
+  t("a private proxy requires a key with the operator scope"),
+
+  t("is not a phone number"),
+  t("begins with 0 instead of a country code"),
+  t("send_at must be at most 90 days ahead"),
+];
+
 const systemPhrases = [
   t("connect: connection refused"),
   t("connect: no route to host"),
@@ -72,13 +95,15 @@ const systemPhrases = [
   t("read: connection reset by peer"),
   t("i/o timeout"),
   t("tls: failed to verify certificate"),
+  t("tls: first record does not look like a TLS handshake"),
+  t("http: server gave HTTP response to HTTPS client"),
 ];
 
 /**
  * translateReason translates the phrases that it knows, and keeps the rest. A view with its own reasons.js passes that file's phrases.
  * @param {string | null | undefined} reason
  */
-export function translateReason(reason, phrases = [...nodePhrases, ...systemPhrases]) {
+export function translateReason(reason, phrases = [...nodePhrases, ...inputPhrases, ...systemPhrases]) {
   let text = reason ?? "";
   for (const {phrase, pattern} of phrases) {
     const match = pattern.exec(text);

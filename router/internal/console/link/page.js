@@ -113,8 +113,12 @@ const codeErrors = {
 async function requestCode(event) {
   event.preventDefault();
   if (state.isRequesting) return;
+
+  // This check saves one of the link's few attempts.
   const digits = phone.value.replace(/\D/g, "").replace(/^00/, "");
-  if (!/^[1-9]\d{6,14}$/.test(digits)) return update({codeError: "badPhone"}); // saves one of the link's few attempts
+  const startsWithAreaCode = /^\s*\(\d/.test(phone.value);
+  if (startsWithAreaCode || !/^[1-9]\d{6,14}$/.test(digits)) return update({codeError: "badPhone"});
+
   update({isRequesting: true, codeError: null});
   const result = await request("pairing-code", {phone: digits});
   finish(result.code);

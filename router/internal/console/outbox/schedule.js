@@ -1,7 +1,7 @@
 // The dialog that adds a text to the outbox.
 import {newIdempotencyKey, request} from "../lib/api.js";
 import {rejectionText} from "../lib/causes.js";
-import {CountryField, defaultCountry, exampleNumber} from "../lib/country.js";
+import {checkedNumber, CountryField, defaultCountry, exampleNumber} from "../lib/country.js";
 import {formatDateTime} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useRef} from "../lib/preact.js";
@@ -17,7 +17,7 @@ export function ScheduleDialog({cliente, onAdded, onClose}) {
     // The API would send such a text at once, but a past time is more likely a slip than a wish.
     if (due && due.getTime() < Date.now() - 60_000) throw new Error(t("That time has passed. Clear it to send the text now."));
     const tag = String(data.get("tag")).trim() || undefined;
-    const to = String(data.get("to")).trim();
+    const to = checkedNumber(data.get("to"), defaultCountry(cliente));
     const body = {to, default_country: defaultCountry(cliente), message: data.get("message"), send_at: due?.toISOString(), tag};
     // Submitting the same text again after an error keeps its key, so that it can't be added twice.
     if (last.current.body !== JSON.stringify(body)) last.current = {body: JSON.stringify(body), key: newIdempotencyKey()};

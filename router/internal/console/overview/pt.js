@@ -27,7 +27,7 @@ export default {
   "Messages": "Mensagens",
   "Messages per hour": "Mensagens por hora",
   "Messages per hour. In the last 24 hours, {sent} were sent, {failed} failed and {received} were received.":
-    "Mensagens por hora. Nas últimas 24 horas, {sent} foram enviadas, {failed} falharam e {received} foram recebidas.",
+    "Mensagens por hora. Nas últimas 24 horas, enviadas: {sent}; com falha: {failed}; recebidas: {received}.",
   "Messages waiting: {n}": "Mensagens aguardando: {n}",
   "Needs attention": "Precisa de atenção",
   "Next expiry: {time}": "Próximo prazo: {time}",

@@ -82,7 +82,7 @@ export default {
   "Options for a bot": "Opções para bots",
   "Pause": "Pausar",
   "Paused|webhook": "Pausado",
-  "Payload": "Payload",
+  "Payload": "Conteúdo",
   "Queued|events": "Na fila",
   "Recent attempts": "Tentativas recentes",
   "Requests are signed with both the old and the new secret for 24 hours. Update your endpoint within that time.":
