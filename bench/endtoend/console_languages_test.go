@@ -143,7 +143,6 @@ func TestEmulatedConsoleInPortugueseFitsAPhone(t *testing.T) {
 	b.waitText("messages", "Bom dia")
 	b.wantToFitAPhone("both sides of a chat")
 
-	b = b.newTab(f.Nodes()[0].URL() + "/#/accounts/51/inbox/5491100000001")
 	b.run(chromedp.Click("#try-failover"), chromedp.WaitVisible("#other-console, #kill-command"))
 	b.wantToFitAPhone("trying a failover")
 }
