@@ -99,6 +99,7 @@ func (b browser) interruptBatch() {
 		return response;
 	})(fetch, 0)`)
 	b.run(chromedp.Click("#batch-queue"), chromedp.WaitVisible("#batch-continue"))
+	b.run(chromedp.WaitNotPresent("#banner")) // the page moves up when the node is reachable again, and a click would miss
 }
 
 func (b browser) wantBatchRows(got []string, want ...string) {
