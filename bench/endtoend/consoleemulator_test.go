@@ -110,6 +110,9 @@ func TestConsoleExplainsANumberWithoutAnEmulatedPhone(t *testing.T) {
 	b.run(chromedp.SendKeys("#reply", kb.Enter))
 	b.waitText("messages", "First try")
 
+	b.run(chromedp.SendKeys("#inbox [type=search]", "(11) 98765-4321"), chromedp.WaitVisible("#inbox .empty"))
+	b.waitNoText("inbox", "Write to +")
+
 	b.run(chromedp.Click("#new-chat"), chromedp.SendKeys("#to", "(11) 98765-4321"+kb.Enter))
 	b.waitText("inbox", "Enter a phone number with its country code")
 	b.run(chromedp.SendKeys("dialog [name=country]", "BR"+kb.Enter))

@@ -1,4 +1,5 @@
 // The list of chats, with its filter and the search over chats and messages.
+import {startsWithAreaCode} from "../lib/country.js";
 import {formatCount, formatPhone} from "../lib/format.js";
 import {useDebounced, useGet} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
@@ -26,7 +27,8 @@ const streams = {
 export function ChatList({me, inbox, linkTo, stream, messageID, onNewChat}) {
   const [typed, setTyped] = useState(inbox.query), query = useDebounced(typed.trim(), 300);
   useEffect(() => inbox.filter(query, inbox.shown), [query]);
-  const {chats, hits} = inbox, number = typedNumber(inbox.query);
+  const {chats, hits} = inbox;
+  const number = startsWithAreaCode(inbox.query) ? null : typedNumber(inbox.query);
   const status = streams[chats.error ? "reconnecting" : stream];
   const filters = [
     {value: "all", label: t("All|chats")},

@@ -11,14 +11,16 @@ export const exampleNumber = t("+54 9 11 0000 0001");
 export const missingCountryCode = () =>
   new ApiError(t("Enter a phone number with its country code, such as {example}.", {example: exampleNumber}), 400);
 
+/** startsWithAreaCode recognizes a number such as (11) 98765-4321, which the API would read as +1. @param {string} number */
+export const startsWithAreaCode = number => /^\(\d/.test(number);
+
 /**
- * checkedNumber returns a typed number without the spaces around it. Without a country, it throws for a number such as (11) 98765-4321,
- * whose area code the API would read as a country code.
+ * checkedNumber returns a typed number without the spaces around it. Without a country, it throws if the number starts with an area code.
  * @param {FormDataEntryValue | null} typed @param {string} [country]
  */
 export function checkedNumber(typed, country) {
   const number = String(typed ?? "").trim();
-  if (!country && /^\(\d/.test(number)) throw missingCountryCode();
+  if (!country && startsWithAreaCode(number)) throw missingCountryCode();
   return number;
 }
 
