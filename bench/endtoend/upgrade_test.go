@@ -8,20 +8,14 @@ import (
 	"session-manager/bench/testkit/testbin"
 )
 
-func TestUpgradeFromDataOfRelease11AndBack(t *testing.T) {
+func TestUpgradeFromDataOfRelease12AndBack(t *testing.T) { upgradeDataAndRollBack(t, release12) }
+func TestUpgradeFromDataOfRelease11AndBack(t *testing.T) { upgradeDataAndRollBack(t, release11) }
+func TestUpgradeFromDataOfRelease10AndBack(t *testing.T) { upgradeDataAndRollBack(t, release10) }
+
+func upgradeDataAndRollBack(t *testing.T, release string) {
 	testbin.Slow(t)
 	t.Parallel()
-	old := buildRelease(t, release11)
-
-	onEachStore(t, func(t *testing.T, store string) {
-		upgradeWithStoredData(t, store, (*fixture).requestsOf04, old, currentProgram(t), old)
-	})
-}
-
-func TestUpgradeFromDataOfRelease10AndBack(t *testing.T) {
-	testbin.Slow(t)
-	t.Parallel()
-	old := buildRelease(t, release10)
+	old := buildRelease(t, release)
 
 	onEachStore(t, func(t *testing.T, store string) {
 		upgradeWithStoredData(t, store, (*fixture).requestsOf04, old, currentProgram(t), old)

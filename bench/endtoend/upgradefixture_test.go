@@ -12,7 +12,7 @@ import (
 	"session-manager/bench/testkit/testbin"
 )
 
-// The commits of the releases 0.1 to 1.1.
+// The commits of the releases 0.1 to 1.2.
 const (
 	release01 = "5496dd9"
 	release02 = "700ff08"
@@ -21,6 +21,7 @@ const (
 	release05 = "5a915328"
 	release10 = "ceffbacb"
 	release11 = "126febb7"
+	release12 = "80d17685"
 )
 
 // currentProgram returns the path of this source tree's session-manager.

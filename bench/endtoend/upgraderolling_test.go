@@ -23,6 +23,20 @@ import (
 // rollingFlags are the flags that only the nodes of this tree get.
 var rollingFlags = []string{"--keep-rollback"}
 
+// This tree runs beside release 1.2 while the features of 1.1 and 1.2 are in use, and rolls back to it.
+func TestRollingUpgradeFromRelease12AndBack(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	f := startForRolling(t, release12, startTranscriber(t).flag)
+	checks := f.prepareFeatures(usedBeside11)
+	finishTraffic := f.startTraffic()
+
+	f.rollBackAndForth(checks)
+
+	finishTraffic()
+	f.wantNoViolations(0)
+}
+
 // This tree runs beside release 1.1 while the features of 1.1 are in use, and rolls back to it.
 func TestRollingUpgradeFromRelease11AndBack(t *testing.T) {
 	testbin.Slow(t)

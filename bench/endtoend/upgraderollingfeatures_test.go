@@ -13,7 +13,7 @@ import (
 // each restart, its check is called with each node; isUpgraded tells them apart.
 type rollingFeature func(*rollingFixture) (check func(*cluster.Node))
 
-// rollingFeatures lists what must hold beside both 1.0 and 1.1. Each feature after 1.1 adds a row, which shows that the feature is either
+// rollingFeatures lists what must hold beside every release since 1.0. Each new feature adds a row, which shows that the feature is either
 // refused or harmless there.
 var rollingFeatures = []rollingFeature{
 	(*rollingFixture).ordinaryRequestsWork,  // harmless
@@ -28,9 +28,9 @@ var rollingFeatures = []rollingFeature{
 	(*rollingFixture).missedCallsAreListed,         // harmless
 	(*rollingFixture).erasedPeopleCanWriteAgain,    // harmless
 
-	(*rollingFixture).rejectedSendsAreListed,   // harmless
-	(*rollingFixture).searchFindsMessages,      // harmless
-	(*rollingFixture).transcribeLimitIsRefused, // refused
+	(*rollingFixture).rejectedSendsAreListed, // harmless
+	(*rollingFixture).searchFindsMessages,    // harmless
+	(*rollingFixture).transcribeLimitNeeds12, // refused before 1.2
 }
 
 // unknownTo10 lists what happens to the features in usedBeside11 when the old release is 1.0.
@@ -49,6 +49,9 @@ func (f *rollingFixture) versionsAreShown() func(*cluster.Node) {
 	rollback := object{"possible": true, "release": "1.0", "kept": true}
 	if !isFrom10 {
 		rollback["release"] = "1.1" // usedBeside11 has ended the rollback to 1.0
+	}
+	if f.oldRelease == release12 {
+		rollback = object{"possible": false, "release": "1.1"} // transcribeLimitNeeds12 has ended it
 	}
 
 	return func(n *cluster.Node) {
@@ -83,7 +86,13 @@ func (f *rollingFixture) plansAreRefused() func(*cluster.Node) {
 	}
 }
 
-func (f *rollingFixture) transcribeLimitIsRefused() func(*cluster.Node) {
+func (f *rollingFixture) transcribeLimitNeeds12() func(*cluster.Node) {
+	if f.oldRelease == release12 {
+		want := object{"transcribe_minutes_per_day": 500.0}
+		f.request(f.Nodes()[0], "PATCH", "/session/plan", want, 200)
+		return func(n *cluster.Node) { f.changeOneField(n, "/session/plan", want, "suspended", false) }
+	}
+
 	return func(n *cluster.Node) {
 		if f.isUpgraded[n] {
 			f.mustDo(n, "PATCH", "/session/plan", f.accounts[0], object{"transcribe_minutes_per_day": 5}, 409, nil)

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 )
@@ -38,10 +39,15 @@ func BuildRelease(t testing.TB, commit string) string {
 		t.Fatalf("unpacking %s: %v\n%s", commit, err, out)
 	}
 
+	version := "dev"
+	if out, err := exec.Command(filepath.Join(dir, "deploy/release/version.sh")).Output(); err == nil { // older releases lack this script
+		version = strings.TrimSpace(string(out))
+	}
+
 	unfinished := program + "." + rand.Text() // so that another run never finds half of a program
 	var out []byte
 	for range 3 { // the build may have to download modules that this release doesn't use
-		build := Go("build", "-o", unfinished, "./cmd/session-manager")
+		build := Go("build", "-ldflags", "-X main.version="+version, "-o", unfinished, "./cmd/session-manager")
 		build.Dir = dir
 		if out, err = build.CombinedOutput(); err == nil {
 			break
