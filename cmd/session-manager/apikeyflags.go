@@ -22,11 +22,19 @@ func (c *serveCmd) requiresKey() bool { return c.APIKeysFile != "" || c.hasAdmin
 
 func (c *serveCmd) hasAdminKey() bool { return c.AdminKey != "" || c.AdminKeyFile != "" }
 
-// loadAPIKeys loads the keys that the node accepts in addition to those in the database.
-func (c *serveCmd) loadAPIKeys(o *app.Options) (err error) {
+func (c *serveCmd) checkAPIKeys(*app.Options) (err error) {
 	switch {
 	case c.APIKeysFile != "" && c.hasAdminKey():
 		err = errors.New("--api-keys-file: can't be combined with --admin-key or --admin-key-file")
+	case c.AdminKey != "":
+		_, err = parseAdminKey("--admin-key", c.AdminKey)
+	}
+	return err
+}
+
+// loadAPIKeys loads the keys that the node accepts in addition to those in the database.
+func (c *serveCmd) loadAPIKeys(o *app.Options) (err error) {
+	switch {
 	case c.APIKeysFile != "":
 		o.APIKeys, err = openKeysFile(c.APIKeysFile)
 	case c.AdminKey != "":

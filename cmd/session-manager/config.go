@@ -15,25 +15,29 @@ import (
 // configFile is a YAML file of flag values. A key is either nested under its command ("serve: {start-rate: 7}") or at
 // the top level ("start-rate: 7"). Unknown keys are an error.
 type configFile struct {
-	values map[string]any // scalars and lists, by key path joined with dashes
-	groups map[string]any // nested mappings, keyed the same way
+	values map[string]configValue // scalars and lists, by key path joined with dashes
+	groups []string               // the key paths of nested mappings
+
+	ignored []error // why Resolve has left flags at their defaults
 }
 
-func loadConfig(r io.Reader) (kong.Resolver, error) {
-	tree := map[string]any{}
+// load is a kong.ConfigurationLoader.
+func (f *configFile) load(r io.Reader) (kong.Resolver, error) {
+	var tree map[string]configValue
 	if err := yaml.NewDecoder(r).Decode(&tree); err != nil && !errors.Is(err, io.EOF) {
 		return nil, fmt.Errorf("--config: %w", err)
 	}
-	file := configFile{values: map[string]any{}, groups: map[string]any{}}
-	file.flatten(tree, "")
-	return file, nil
+
+	*f = configFile{values: make(map[string]configValue)}
+	f.flatten(tree, "")
+	return f, nil
 }
 
-func (f configFile) flatten(tree map[string]any, path string) {
+func (f *configFile) flatten(tree map[string]configValue, path string) {
 	for key, value := range tree {
-		if group, isGroup := value.(map[string]any); isGroup {
-			f.groups[path+key] = group
-			f.flatten(group, path+key+"-")
+		if value.group != nil {
+			f.groups = append(f.groups, path+key)
+			f.flatten(value.group, path+key+"-")
 		} else {
 			f.values[path+key] = value
 		}
@@ -41,20 +45,28 @@ func (f configFile) flatten(tree map[string]any, path string) {
 }
 
 // Resolve returns the value of a flag, or nil if the file doesn't set it.
-func (f configFile) Resolve(_ *kong.Context, parent *kong.Path, flag *kong.Flag) (any, error) {
-	if isCommandLineOnly(flag) {
-		return nil, nil
-	}
+func (f *configFile) Resolve(_ *kong.Context, parent *kong.Path, flag *kong.Flag) (any, error) {
 	path := flag.Name
 	for n := parent.Node(); n != nil && n.Type != kong.ApplicationNode; n = n.Parent {
 		path = n.Name + "-" + path
 	}
-	for _, name := range []string{path, flag.Name} {
-		if value := f.values[name]; value != nil {
-			return value, nil
-		}
+
+	given := f.values[path]
+	if given.parsed == nil {
+		given = f.values[flag.Name]
 	}
-	return nil, nil
+	if given.parsed == nil || isCommandLineOnly(flag) {
+		return nil, nil
+	}
+
+	// Releases up to 1.2 start without the unit, so an upgraded node must too. They reject such a retention, whose default could delete
+	// data that the operator means to keep.
+	value, err := given.as(flag.Target.Type())
+	if errors.Is(err, errMissingUnit) && !strings.HasSuffix(flag.Name, "-retention") {
+		f.ignored = append(f.ignored, fmt.Errorf("--%s: %w", flag.Name, err))
+		return nil, nil
+	}
+	return value, err
 }
 
 // isCommandLineOnly reports whether flag is exempt from the environment and the file. Commands share both, so a setting for keys --file
@@ -81,16 +93,16 @@ func explicitFlags(parsed *kong.Context) map[string]bool {
 }
 
 // Validate rejects keys that match no flag.
-func (f configFile) Validate(app *kong.Application) error {
+func (f *configFile) Validate(app *kong.Application) error {
 	flags := make(map[string]bool)
 	collectFlagNames(app.Node, "", flags)
 	var unknown []string
 	for name, value := range f.values {
-		if !flags[name] && (value != nil || !anyHasPrefix(flags, name+"-")) { // an empty "serve:" is allowed
+		if !flags[name] && (value.parsed != nil || !anyHasPrefix(flags, name+"-")) { // an empty "serve:" is allowed
 			unknown = append(unknown, name)
 		}
 	}
-	for name := range f.groups {
+	for _, name := range f.groups {
 		if flags[name] || !anyHasPrefix(flags, name+"-") {
 			unknown = append(unknown, name)
 		}

@@ -22,30 +22,39 @@ type etcdFlags struct {
 	EtcdPasswordFile string `type:"path"`
 }
 
-// load validates the flags, reads their files, and returns the settings for the given endpoints.
-func (f *etcdFlags) load(endpoints []string) (app.Etcd, error) {
-	settings := app.Etcd{Endpoints: endpoints, Prefix: f.EtcdPrefix, Username: f.EtcdUser}
+// check validates the flags without reading their files.
+func (f *etcdFlags) check(endpoints []string) error {
 	for _, endpoint := range endpoints {
 		address := strings.TrimPrefix(strings.TrimPrefix(endpoint, "https://"), "http://")
 		if strings.Contains(address, "/") {
-			return app.Etcd{}, fmt.Errorf("--etcd: %q is not http://HOST:PORT", endpoint)
+			return fmt.Errorf("--etcd: %q is not http://HOST:PORT", endpoint)
 		}
 		if err := checkHostPort(address); err != nil {
-			return app.Etcd{}, fmt.Errorf("--etcd: expected http://HOST:PORT: %w", err)
+			return fmt.Errorf("--etcd: expected http://HOST:PORT: %w", err)
 		}
 	}
 	if !strings.HasSuffix(f.EtcdPrefix, "/") {
-		return app.Etcd{}, fmt.Errorf("--etcd-prefix: %q must end with a slash", f.EtcdPrefix)
+		return fmt.Errorf("--etcd-prefix: %q must end with a slash", f.EtcdPrefix)
 	}
 	if (f.EtcdUser == "") != (f.EtcdPasswordFile == "") {
-		return app.Etcd{}, errors.New("--etcd-user, --etcd-password-file: both must be set")
+		return errors.New("--etcd-user, --etcd-password-file: both must be set")
 	}
 	if err := requireAllOrNone([]flagValue{{"--etcd-cert-file", f.EtcdCert}, {"--etcd-key-file", f.EtcdKey}}); err != nil {
-		return app.Etcd{}, err
+		return err
 	}
 	if len(endpoints) == 0 && (f.EtcdUser != "" || f.EtcdCA != "" || f.EtcdCert != "") {
-		return app.Etcd{}, errors.New("--etcd: required with --etcd-user, --etcd-ca-file and --etcd-cert-file")
+		return errors.New("--etcd: required with --etcd-user, --etcd-ca-file and --etcd-cert-file")
 	}
+	return nil
+}
+
+// load validates the flags, reads their files, and returns the settings for the given endpoints.
+func (f *etcdFlags) load(endpoints []string) (app.Etcd, error) {
+	if err := f.check(endpoints); err != nil {
+		return app.Etcd{}, err
+	}
+
+	settings := app.Etcd{Endpoints: endpoints, Prefix: f.EtcdPrefix, Username: f.EtcdUser}
 	if f.EtcdPasswordFile != "" {
 		if _, err := textfile.Read(f.EtcdPasswordFile); err != nil {
 			return app.Etcd{}, fmt.Errorf("--etcd-password-file: %w", err)

@@ -9,6 +9,7 @@ var serveDocs = map[string]valueDoc{
 	"--peer-listen":         {"HOST:PORT", "Address for requests from other nodes. Port 0 picks a free port.", ""},
 	"--gossip-listen":       {"HOST:PORT", "Address for membership gossip, over UDP and TCP. Port 0 picks a free port.", ""},
 	"--cluster-secret-file": {"FILE", "32-byte secret that all nodes share. Required for non-loopback peer or gossip addresses.", ""},
+	"--check-config":        {"", "Validate the settings and exit, without opening the files that they name.", ""},
 
 	"--store-connections":  {"N", "Size of the Postgres connection pool, from 2 to 1000.", ""},
 	"--etcd-prefix":        {"PREFIX", "Prefix of all etcd keys. It must end with a slash.", ""},

@@ -92,6 +92,8 @@ type cli struct {
 	Licenses    licensesCmd `cmd:"" group:"about"`
 
 	Judge crashWatcherCmd `cmd:"" hidden:""`
+
+	file configFile // the content of --config
 }
 
 // streams holds a command's standard output and standard error.
@@ -104,7 +106,7 @@ func newParser(c *cli, options ...kong.Option) (*kong.Kong, error) {
 		kong.Vars{"hostname": hostname(), "version": "session-manager " + version},
 		kong.Help(printHelp),
 		kong.PostBuild(setPlaceholders),
-		kong.Configuration(loadConfig),
+		kong.Configuration(c.file.load),
 		kong.DefaultEnvars(envPrefix),
 	}, options...)...)
 }
@@ -147,7 +149,14 @@ func run(args []string, out, errOut io.Writer) int {
 		fmt.Fprintln(errOut, "session-manager:", err)
 		return 2
 	}
-	command.Bind(unknown)
+
+	if command.Command() != "serve" { // a node warns in its log
+		for _, reason := range c.file.ignored {
+			fmt.Fprintln(errOut, "session-manager: warning: ignoring", reason)
+		}
+	}
+
+	command.Bind(unknown, &c.file)
 	ctx, stop := signalContext()
 	defer stop()
 	command.BindTo(ctx, (*context.Context)(nil))

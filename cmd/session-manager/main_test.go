@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"io"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -87,7 +86,7 @@ func parseOptions(t *testing.T, args ...string) app.Options {
 	if _, err := parser.Parse(append([]string{"serve"}, args...)); err != nil {
 		t.Fatal(err)
 	}
-	o, err := c.Serve.options(streams{io.Discard, io.Discard})
+	o, err := c.Serve.options()
 	if err != nil {
 		t.Fatal(err)
 	}

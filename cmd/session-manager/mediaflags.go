@@ -39,12 +39,16 @@ func (f *mediaFlags) options(allowPrivate bool) app.Media {
 	return app.Media{Dir: f.Dir, MaxSize: int64(f.Max), Space: int64(f.Space), Cache: int64(f.Cache), AllowPrivate: allowPrivate}
 }
 
-func (f *mediaFlags) check(*app.Options) error {
+func (f *mediaFlags) createDir(*app.Options) error {
 	if f.Dir != "" {
 		if err := os.MkdirAll(f.Dir, 0o700); err != nil {
 			return fmt.Errorf("--media-dir: %w", err)
 		}
 	}
+	return nil
+}
+
+func (f *mediaFlags) check(*app.Options) error {
 	switch {
 	case f.Max < 1<<20 || f.Max > maxWhatsAppFileSize:
 		return fmt.Errorf("--media-max: must be between 1MiB and 2000MiB, got %s", humanize.IBytes(uint64(f.Max)))

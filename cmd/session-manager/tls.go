@@ -21,8 +21,8 @@ type tlsFlags struct {
 	Peer     string `group:"nodes" name:"peer-tls" enum:",accept,offer,require" default:""`
 }
 
-// load reads the certificates into o. Its errors name the flags.
-func (c *tlsFlags) load(o *app.Options) error {
+// check validates the flags without reading their files.
+func (c *tlsFlags) check(*app.Options) error {
 	public := []flagValue{{"--tls-cert-file", c.Cert}, {"--tls-key-file", c.Key}}
 	peer := []flagValue{{"--peer-tls-cert-file", c.PeerCert}, {"--peer-tls-key-file", c.PeerKey}, {"--peer-tls-ca-file", c.PeerCA}}
 	for _, group := range [][]flagValue{public, peer} {
@@ -30,15 +30,21 @@ func (c *tlsFlags) load(o *app.Options) error {
 			return err
 		}
 	}
-	var err error
+
+	if c.PeerCert == "" && c.Peer != "" {
+		return errors.New("--peer-tls: requires --peer-tls-cert-file, --peer-tls-key-file and --peer-tls-ca-file")
+	}
+	return nil
+}
+
+// load reads the certificates into o. Its errors name the flags.
+func (c *tlsFlags) load(o *app.Options) (err error) {
 	if c.Cert != "" {
 		if o.TLS, err = certificate.Open(certificate.Files{Cert: c.Cert, Key: c.Key}); err != nil {
 			return fmt.Errorf("--tls-cert-file, --tls-key-file: %w", err)
 		}
 	}
-	if c.PeerCert == "" && c.Peer != "" {
-		return errors.New("--peer-tls: requires --peer-tls-cert-file, --peer-tls-key-file and --peer-tls-ca-file")
-	}
+
 	if c.PeerCert != "" {
 		o.PeerTLSStep = cmp.Or(etcd.PeerTLS(c.Peer), etcd.PeerTLSRequire)
 		if o.PeerTLS, err = certificate.Open(certificate.Files{Cert: c.PeerCert, Key: c.PeerKey, CA: c.PeerCA}); err != nil {

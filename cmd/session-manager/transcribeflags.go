@@ -20,7 +20,7 @@ type transcribeFlags struct {
 	Minutes int    `default:"60"`
 }
 
-func (f *transcribeFlags) load(o *app.Options) error {
+func (f *transcribeFlags) check(o *app.Options) error {
 	switch u, err := url.Parse(f.URL); {
 	case f.Minutes < 1 || f.Minutes > 100_000:
 		return fmt.Errorf("--transcribe-minutes: must be between 1 and 100000, got %d", f.Minutes)
@@ -35,6 +35,10 @@ func (f *transcribeFlags) load(o *app.Options) error {
 	}
 
 	o.Media.Transcribe = transcribe.Config{URL: f.URL, Model: f.Model, PerDay: time.Duration(f.Minutes) * time.Minute}
+	return nil
+}
+
+func (f *transcribeFlags) load(o *app.Options) error {
 	if f.KeyFile == "" {
 		return nil
 	}
