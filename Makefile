@@ -1,7 +1,7 @@
 # .github/CONTRIBUTING.md describes the targets.
 
 GO      ?= go
-# The version comes from the changelog. It is 1.2.0-dev.… until 1.2.0 is released.
+# The version comes from the changelog. It is 1.3.0-dev.… until 1.3.0 is released.
 ifndef VERSION
 VERSION := $(shell deploy/release/version.sh)
 endif
@@ -64,24 +64,27 @@ run: $(BIN)/session-manager $(if $(EMULATED),$(BIN)/whatsapp-emulator)
 # Creates or updates the cluster that INVENTORY describes. deploy/docs/cluster.md explains the other variables.
 ARCH    ?= amd64
 ANSIBLE := $(abspath $(BIN))/ansible
-REQUEST  = {"request": {"tool": "$(abspath $(or $(PROGRAMS),$(BIN)))/session-manager", \
-           "programs": "$(abspath $(or $(PROGRAMS),$(BIN)/linux))", \
+# zsh and sh don't expand the tilde in INVENTORY=~/cluster/cluster.yml.
+absolute = $(abspath $(call expanded,$(1)))
+expanded = $(patsubst ~/%,$(HOME)/%,$(1))
+REQUEST  = {"request": {"tool": "$(call absolute,$(or $(PROGRAMS),$(BIN)))/session-manager", \
+           "programs": "$(call absolute,$(or $(PROGRAMS),$(BIN)/linux))", \
            "replace": "$(REPLACE)", "restore": "$(RESTORE)", "encrypt": "$(ENCRYPT)", "rotate": "$(ROTATE)"}}
 # Ansible imports a key type that its cryptography library has deprecated.
 cluster check-ansible: export PYTHONWARNINGS = ignore:DSA is deprecated
+cluster: FILE = $(call expanded,$(INVENTORY))
 cluster: ansible
-	@test -f "$(INVENTORY)" || { echo "Copy deploy/ansible/cluster.example.yml to cluster.yml, and pass INVENTORY=cluster.yml."; exit 2; }
+	@test -f "$(FILE)" || { echo "Write an inventory, as in deploy/docs/cluster.md, and pass INVENTORY=~/cluster/cluster.yml."; exit 2; }
 	@# Ansible doesn't name the line of a syntax error.
-	@"$(ANSIBLE)/bin/python" -c 'import sys, yaml; sys.tracebacklimit = 0; yaml.compose(open(sys.argv[1], "rb"))' "$(INVENTORY)"
+	@"$(ANSIBLE)/bin/python" -c 'import sys, yaml; sys.tracebacklimit = 0; yaml.compose(open(sys.argv[1], "rb"))' "$(FILE)"
 ifndef PROGRAMS
 	@echo "Building the programs. The first build takes some minutes."
 	@$(MAKE) -s $(BIN)/session-manager
 	@GOOS=linux GOARCH=$(ARCH) $(MAKE) -s $(BIN)/linux/session-manager $(BIN)/linux/etcd BIN=$(BIN)/linux GOFLAGS="$(GOFLAGS) -buildvcs=false"
 endif
-	@ANSIBLE_CONFIG=deploy/ansible/ansible.cfg "$(ANSIBLE)/bin/ansible-playbook" -i "$(INVENTORY)" -e '$(REQUEST)' $(ARGS) \
-		deploy/ansible/playbook.yml
+	@deploy/ansible/run.sh "$(ANSIBLE)" -i "$(FILE)" -e '$(REQUEST)' $(ARGS)
 
-# Installs the pinned ansible-core in bin/ansible. Needs Python 3.11.
+# Installs the pinned ansible-core in bin/ansible. Needs Python 3.11 or newer. PYTHON=python3.14 selects one.
 ansible:
 	@deploy/ansible/install.sh "$(ANSIBLE)"
 
@@ -210,7 +213,7 @@ TEST_BIN := $(abspath $(BIN))/test
 TESTED   := session-manager whatsapp-emulator etcd bench
 test-programs:
 	@echo "Building the programs. The first build takes some minutes."
-	@$(MAKE) -s $(TESTED:%=$(BIN)/test/build/%) BIN=$(BIN)/test/build VERSION=1.2.0-test GOFLAGS="$(GOFLAGS) -buildvcs=false"
+	@$(MAKE) -s $(TESTED:%=$(BIN)/test/build/%) BIN=$(BIN)/test/build VERSION=1.3.0-test GOFLAGS="$(GOFLAGS) -buildvcs=false"
 	@install -C "$(TEST_BIN)"/build/* "$(TEST_BIN)"
 
 # Many tests wait more than they compute, hence -p and -parallel. GOFLAGS=-count=1 ignores cached results.

@@ -12,6 +12,8 @@ shift $(($# < 3 ? $# : 3))
 umask 077
 command -v openssl >/dev/null || "$(dirname "$0")/scripts/install-dev-tools.sh" openssl
 mkdir -p "$dir"
+# The operator may have created the directory, for the inventory. A group that shares it keeps its access.
+[ -z "$(find "$dir/." -prune -perm -001)" ] || chmod go= "$dir"
 
 random() { head -c "$1" /dev/urandom | od -An -tx1 | tr -d ' \n'; }
 
@@ -24,22 +26,41 @@ if [ ! -s "$dir/api_keys" ]; then
     "$manager" keys make --file "$dir/api_keys" --name admin --clientes '*,operator' >"$dir/admin_key"
 fi
 
+# quietly COMMAND... shows a command's messages only if it fails.
+quietly() { messages=$("$@" 2>&1) || { echo "$messages" >&2; exit 1; }; }
+
+# sign NAME SUBJECT OPTION... creates the key NAME_key, and a certificate with the extensions on its input. It leaves nothing to defaults:
+# LibreSSL would write explicit curve parameters, which Go rejects, and no key identifiers, which Python 3.13 requires.
+sign() {
+    file=$dir/$1
+    subject=$2
+    shift 2
+
+    { cat; printf 'subjectKeyIdentifier=hash\nauthorityKeyIdentifier=keyid:always\n'; } >"${file}_extensions"
+    quietly openssl req -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -pkeyopt ec_param_enc:named_curve -nodes -subj "/CN=$subject" \
+        -keyout "${file}_key" -out "${file}_request"
+    quietly openssl x509 -req -in "${file}_request" -sha256 -set_serial "0x$(random 16)" -days 3650 -extfile "${file}_extensions" "$@"
+    rm "${file}_request" "${file}_extensions"
+}
+
 # authority NAME creates a dedicated CA. Any certificate that it signs grants access, so it must not be shared with other services.
 authority() {
-    [ ! -s "$dir/$1_ca" ] || return 0
-    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 3650 -subj "/CN=$1 of session-manager" \
-        -addext basicConstraints=critical,CA:TRUE -addext keyUsage=critical,keyCertSign,cRLSign \
-        -keyout "$dir/$1_ca_key" -out "$dir/$1_ca" 2>/dev/null
+    [ -s "$dir/$1_ca" ] || sign "$1_ca" "$1 of session-manager" -signkey "$dir/$1_ca_key" -out "$dir/$1_ca" <<END
+basicConstraints=critical,CA:TRUE
+keyUsage=critical,keyCertSign,cRLSign
+END
 }
+
 # certificate AUTHORITY NAME USES NAMES creates a key and a certificate signed by AUTHORITY.
 certificate() {
-    [ ! -s "$dir/$2_cert" ] || return 0
-    openssl req -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj "/CN=$2" -keyout "$dir/$2_key" -out "$dir/$2_request" 2>/dev/null
-    printf 'basicConstraints=critical,CA:FALSE\nkeyUsage=critical,digitalSignature\nextendedKeyUsage=%s\nsubjectAltName=%s\n' "$3" "$4" >"$dir/$2_extensions"
-    openssl x509 -req -in "$dir/$2_request" -CA "$dir/$1_ca" -CAkey "$dir/$1_ca_key" -set_serial "0x$(random 16)" -days 3650 -extfile "$dir/$2_extensions" \
-        -out "$dir/$2_cert" 2>/dev/null
-    rm "$dir/$2_request" "$dir/$2_extensions"
+    [ -s "$dir/$2_cert" ] || sign "$2" "$2" -CA "$dir/$1_ca" -CAkey "$dir/$1_ca_key" -out "$dir/$2_cert" <<END
+basicConstraints=critical,CA:FALSE
+keyUsage=critical,digitalSignature
+extendedKeyUsage=$3
+subjectAltName=$4
+END
 }
+
 authority etcd
 certificate etcd etcd serverAuth,clientAuth "$names,DNS:localhost,IP:127.0.0.1"
 certificate etcd etcd_client clientAuth DNS:node

@@ -1,9 +1,10 @@
-# A cluster's inventory, for deploy/docs/cluster.md. Copy it to cluster.yml, and run: make cluster INVENTORY=cluster.yml
+# A cluster's inventory, for deploy/docs/cluster.md. Copy it to ~/cluster/cluster.yml, and run:
+#   make cluster INVENTORY=~/cluster/cluster.yml
 # Paths are on your own machine, and relative to this file.
 all:
   hosts:
     # The names are node1, node2, node3, node4 and so on, and become the host names. Each address is on the private network. If SSH needs
-    # another address, add it as ansible_host.
+    # another address, add it as ansible_host. A host's own settings are merged with those under vars.
     node1: {address: 10.0.0.1}
     node2: {address: 10.0.0.2}
     node3: {address: 10.0.0.3}
@@ -24,6 +25,9 @@ all:
     #   send-pace: 2s
     #   transcribe-key-file: openai_key
 
+    # Requested every minute while the whole cluster works. Have your monitor alert you when the requests stop.
+    # heartbeat_url: https://monitor.example/cluster
+
     # A bucket for backups: deploy/docs/cluster-backups.md.
     # backup:
     #   endpoint: s3.us-east-1.amazonaws.com
@@ -31,7 +35,7 @@ all:
     #   bucket: whatsapp-backups
     #   key: WRITER_ID
     #   secret: WRITER_SECRET
-    #   heartbeat_url: https://monitor.example/heartbeat
+    #   heartbeat_url: https://monitor.example/backups # optional; it reports only the backups
     #   options: {repo1-s3-uri-style: host} # any further options of pgBackRest
 
     # A managed Postgres, in place of Patroni: deploy/docs/postgres.md#managed-postgres.

@@ -1,77 +1,10 @@
 """Tests the planner's decisions on simulated machines. The Go tests in deploy run the playbook on real ones."""
 
-import hashlib
-import os
-import shutil
 import subprocess
-import tempfile
-import unittest
-from pathlib import Path
 
-from planner import CORE, Refusal, inventory, plan
+from planner import CORE
 from planner.files import BUCKET_CONFIG, HAPROXY_CONFIG, NODE_CONFIG
-from planner.survey import Survey
-
-BACKUP = {"endpoint": "s3.example", "region": "eu", "bucket": "backups", "key": "ID", "secret": "SECRET"}
-
-
-class Simulation(unittest.TestCase):
-    def setUp(self):
-        self.dir = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.secrets = self.dir / "secrets"
-        self.vars = {"inventory_dir": str(self.dir), "secrets_dir": "secrets", "domain": "wa.example", "acme_email": "a@wa.example"}
-        self.addresses = {}
-        self.machines = {}
-        self.release("1", etcd="3.7.5")
-        for name in CORE:
-            self.rent(name)
-
-    def release(self, version, etcd):
-        header = b"\x7fELF".ljust(18) + bytes([62])
-        self.programs = self.dir / version
-        self.programs.mkdir()
-        (self.programs / "session-manager").write_bytes(header + version.encode())
-        (self.programs / "etcd").write_bytes(header + f"go.etcd.io/etcd/server/v3\tv{etcd}".encode())
-
-    def rent(self, name):
-        self.addresses[name] = "10.0.0." + name.removeprefix("node")
-        self.machines[name] = Survey("debian", "12", systemd=True, processor="x86_64", hostname="debian", has_address=True)
-
-    def write(self, name, path, text):
-        self.machines[name].checksums[path] = hashlib.sha256(text.encode("latin-1")).hexdigest()
-        if path.endswith((".yaml", ".cfg", ".conf", "default/session-manager")):
-            self.machines[name].texts[path] = text
-
-    def append(self, name, path, text):
-        self.write(name, path, self.machines[name].texts[path] + text)
-
-    def plan(self, dry_run=False, **request):
-        machines = {name: {"address": self.addresses[name], **self.vars} for name in self.machines}
-        tool = os.environ["TEST_PROGRAMS"] + "/session-manager"
-        cluster = inventory.read(machines, inventory.Request(tool, str(self.programs), **request))
-        return plan.make(cluster, self.machines, Path(tempfile.mkdtemp(dir=self.dir)), dry_run)
-
-    def install(self, name, work):
-        vars(self.machines[name]).update(work["record_before"])
-        self.machines[name].packages += " " + " ".join(work["packages"])
-        for file in work["files"]:
-            self.write(name, file["path"], Path(file["source"]).read_bytes().decode("latin-1"))
-
-    def apply(self, **request):
-        """Applies a plan, and returns the services that each updated machine has restarted."""
-        planned = self.plan(**request)
-        for name, work in planned["machines"].items():
-            self.install(name, work)
-            hosts = {name: self.addresses[name] for name in self.machines}
-            vars(self.machines[name]).update(work["record_after"], hostname=name, hosts=hosts, data=[NODE_CONFIG], problems={})
-            vars(self.machines[name]).update(patroni=work["postgres"], primary=name == "node2", etcd_version="3.7.5")
-        for file in planned["keep"]:
-            shutil.copy(file, self.secrets)
-        return {name: work["services"] for name, work in planned["machines"].items() if work["has_work"]}
-
-    def refuses(self, reason, **request):
-        with self.assertRaisesRegex(Refusal, reason):
-            self.plan(**request)
+from simulation import BACKUP, MASTER_KEY, Simulation
 
 
 class EmptyMachines(Simulation):
@@ -89,6 +22,13 @@ class EmptyMachines(Simulation):
             ({"address": "10.0.0.1"}, "Several machines"),
             ({"settings": {"store": "sqlite:x"}}, "sets store itself"),
             ({"settings": {"sendpace": "2s"}}, "unknown key sendpace"),
+            ({"settings": {"send-pace": 2000}}, "send-pace: 2000: missing unit"),
+            ({"settings": {"events-retention": "30d"}}, "events-retention"),
+            ({"settings": {"device-name": False}}, "in quotes"),
+            ({"settings": {"admin-key": "k" * 24}}, "save it as admin_key"),
+            ({"backup": BACKUP | {"secret": 42798}}, "secret of backup in quotes"),
+            ({"heartbeat_url": "monitor.example"}, "must start with https"),
+            ({"heartbeat_url": "http://m", "backup": BACKUP | {"heartbeat_url": "http://m"}}, "would hide"),
             ({"postgres": {"url": "postgres://a:b@db/c", "password_file": "p", "ca_file": "c"}}, "belongs in password_file"),
         ]:
             with self.subTest(reason):
@@ -98,6 +38,8 @@ class EmptyMachines(Simulation):
     def test_unsuitable_machines_are_refused(self):
         for found, reason in [
             ({"release": "11"}, "needs Debian 12"),
+            ({"system": "ubuntu", "release": "22.04"}, "Ubuntu 24.04"),
+            ({"system": "alpine", "release": "3.22.1"}, "runs alpine"),
             ({"release": "13"}, "same release"),
             ({"processor": "aarch64"}, "ARCH=arm64"),
             ({"has_address": False}, "no network interface"),
@@ -108,6 +50,23 @@ class EmptyMachines(Simulation):
                 self.rent("node3")
                 vars(self.machines["node3"]).update(found)
                 self.refuses(reason)
+
+    def test_ubuntu_is_accepted(self):
+        for machine in self.machines.values():
+            vars(machine).update(system="ubuntu", release="24.04")
+        self.apply()
+        self.assertIn("/etc/needrestart/conf.d/session-manager.conf", self.machines["node1"].checksums)
+
+    def test_texts_keep_their_spelling(self):
+        self.spell("""
+            backup: {endpoint: s3.example, region: no, bucket: 2027, key: 1.10, secret: 00123456, options: {repo1-retention-full: 30}}
+            settings: {device-name: 007, transcribe-model: 2027, rate-limit: 2.50, max-sessions: 10, access-log: on, send-pace: 0}
+        """)
+        self.apply()
+
+        node = self.machines["node1"]
+        self.assertRegex(node.texts[BUCKET_CONFIG], r"(?s)region=no\n.*bucket=2027\n.*key=1.10\n.*secret=00123456\n")
+        self.assertEqual([node.settings[flag] for flag in ("device-name", "max-sessions", "access-log")], ["007", 10, True])
 
     def test_certificate_must_fit_the_domain_and_its_key(self):
         for name in ("a", "b"):
@@ -142,7 +101,6 @@ class EmptyMachines(Simulation):
 
         machines = self.plan()["machines"]
         self.assertEqual([work["stage"] for work in machines.values()], ["creating"] * 3)
-        self.assertEqual(machines["node1"]["files"], [])
         self.assertIn("session-manager", machines["node1"]["services"])
 
 
@@ -205,6 +163,17 @@ class RunningCluster(Simulation):
         self.rent("node3")
         self.refuses("Two of", replace="node1")
 
+    def test_stranded_standby_is_rebuilt_only_beside_two_healthy_machines(self):
+        self.assertNotIn("copy of the primary", self.plan()["summary"])
+        self.machines["node3"].problems = {"patroni": "stopped, or catching up"}
+        self.refuses("patroni on node3")
+
+        self.machines["node3"].stranded = True
+        self.assertEqual([name for name, work in self.plan()["machines"].items() if work["rebuild"]], ["node3"])
+
+        self.machines["node1"].problems = {"patroni": "stopped"}
+        self.refuses("patroni on node3")
+
     def test_missing_secrets_are_not_generated_again(self):
         for name in ("store_key", "backup_password", "etcd_ca"):
             (self.secrets / name).unlink()
@@ -212,7 +181,7 @@ class RunningCluster(Simulation):
             self.assertFalse((self.secrets / name).exists())
 
     def test_secret_changes_only_on_request(self):
-        (self.secrets / "store_key").write_text("another")
+        (self.secrets / "store_key").write_text(f"1 {MASTER_KEY}")
         self.refuses("ROTATE=store_key")
         self.assertEqual(self.apply(rotate="store_key"), {name: ["session-manager"] for name in CORE})
 

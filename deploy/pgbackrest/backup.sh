@@ -23,6 +23,7 @@ case $backups in
 *) pgbackrest backup --type=full ;;
 esac
 touch "$marker"
+touch last-good-backup # for heartbeat.sh
 
 url=$(cat /etc/pgbackrest/heartbeat_url)
 [ -z "$url" ] || curl -fsS -m 10 -o /dev/null "$url" || echo "backup.sh: the backups work, but the heartbeat failed" >&2

@@ -2,7 +2,8 @@
 # Installs missing dependencies of the tests and benchmarks. Needs Debian, and root or sudo. It changes no existing configuration.
 #   install-dev-tools.sh gcc postgres network docker nginx haproxy node-express npm python systemd openssl pgbouncer chromium
 #                        promtool curl jq node php debootstrap rpm libdeflate ffmpeg patroni ssh pebble machines litestream seaweedfs caddy
-# The last three don't come from Debian: litestream needs Go, and seaweedfs and caddy need micromamba.
+#                        newest-python
+# The last four don't come from Debian: litestream needs Go, and the others need micromamba.
 set -eu
 deploy=$(dirname "$0")/..
 
@@ -34,7 +35,7 @@ for what in "$@"; do
     pebble) command -v "$what" >/dev/null || need="$need $what" ;;
     ssh) command -v ssh >/dev/null || need="$need openssh-client" ;;
     machines)
-        "$0" debootstrap python network ssh openssl curl jq postgres pebble
+        "$0" debootstrap python network ssh openssl curl jq postgres pebble newest-python
         $sudo "$deploy/tests/testdata/machines/image.sh"
         ;;
     litestream)
@@ -46,6 +47,7 @@ for what in "$@"; do
         $sudo install "$built/litestream" /usr/local/bin/
         rm -r "$built"
         ;;
+    newest-python) from_conda python 3.15 python3.15 ;;
     seaweedfs) from_conda seaweedfs 4.18 weed ;;
     caddy) from_conda caddy "$(sed -n 's/^FROM caddy://p' "$deploy/caddy/Dockerfile")" caddy ;;
     chromium) command -v chromium >/dev/null || need="$need chromium" ;;

@@ -6,7 +6,7 @@ import "testing"
 // its adoption by "make cluster".
 func TestClusterAdoption(t *testing.T) {
 	m := startMachines(t)
-	oldDocs := m.cloneRelease11(t) + "/deploy/docs/"
+	oldDocs := m.cloneRelease(t, "1.1") + "/deploy/docs/"
 
 	// That guide doesn't work on machines with a second private address, which eth0 has.
 	out := m.run(t,
@@ -27,18 +27,18 @@ func TestClusterAdoption(t *testing.T) {
 		"send_text one-standby",
 		"power off 10.0.0.1",
 		"ssh -n root@node3 systemctl start postgresql",
-		commands(t, "postgres.md", "Promote a standby"),
+		commands(t, "old-upgrades.md", "Promote a standby"),
 		"send_text promotion",
 		"power on 10.0.0.1",
 		"ssh -n root@node1 'ip link delete eth0; systemctl restart --no-block session-manager'",
 		"await sh -c 'ssh root@node1 sh -s status <deploy/postgres.sh'",
-		commands(t, "postgres.md", "Rejoin the former primary"),
+		commands(t, "old-upgrades.md", "Rejoin the former primary"),
 
 		commands(t, "cluster-backups.md", "Make a dump"),
-		commands(t, "postgres.md", "Prepare the machines"),
+		commands(t, "old-upgrades.md", "Prepare the machines"),
 		"not ssh -n root@node2 /etc/patroni/setup.sh clone",
 		"not ssh -n root@node3 /etc/patroni/setup.sh adopt",
-		commands(t, "postgres.md", "Hand Postgres over"),
+		commands(t, "old-upgrades.md", "Hand Postgres over"),
 		"await has_standbys",
 		commands(t, "postgres.md", "Switch over"),
 		"await prints ^node1 primary",

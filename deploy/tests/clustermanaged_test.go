@@ -10,7 +10,7 @@ func TestClusterWithManagedPostgresAndACME(t *testing.T) {
 		"inventory; unset_variable certificate_files",
 		"set_variable acme_email you@whatsapp.example",
 		"set_variable acme_server https://acme.example:14000/dir",
-		"cp ~/database_password ~/tls/ca.pem .",
+		"cp ~/database_password ~/tls/ca.pem ~/cluster/",
 		`set_variable postgres "{url: 'postgres://app@db.example:5432/whatsapp', password_file: database_password, ca_file: ca.pem}"`,
 
 		// While DNS is wrong, only the first machine asks for a certificate.
@@ -19,7 +19,7 @@ func TestClusterWithManagedPostgresAndACME(t *testing.T) {
 		"point whatsapp.example 10.0.0.2",
 		"cluster",
 		"link_account 51; send_text managed",
-		`export PGPASSWORD="$(cat database_password)"`,
+		`export PGPASSWORD="$(cat ~/database_password)"`,
 		"prints ^encrypted psql -At postgres://app@db.example/whatsapp -c 'SELECT mode FROM encryption'",
 
 		`for n in 10.0.0.1 10.0.0.2 10.0.0.3; do

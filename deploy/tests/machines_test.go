@@ -16,8 +16,8 @@ import (
 	"session-manager/node/lib/platform"
 )
 
-// release11 is the commit of release 1.1.
-const release11 = "126febb7"
+// releases has the commits of earlier releases.
+var releases = map[string]string{"1.1": "126febb7", "1.2": "80d17685"}
 
 // machines is a private network of Debian containers with systemd and sshd. See testdata/machines/run.sh.
 type machines struct{ dir string }
@@ -32,6 +32,7 @@ func startMachines(t *testing.T) machines {
 	t.Log("BARE_MACHINES=" + os.Getenv("BARE_MACHINES")) // the test cache tracks only the variables that a test reads
 	runLogged(t, "../scripts/install-dev-tools.sh", "machines")
 	runLogged(t, "make", "-C", "../..", "ansible")
+	runLogged(t, "make", "-C", "../..", "ansible", "ANSIBLE=bin/ansible-newest", "PYTHON=python3.15")
 
 	// The paths of t.TempDir are too long for SSH's control sockets.
 	dir, err := os.MkdirTemp("", "machines")
@@ -82,13 +83,13 @@ func (m machines) run(t *testing.T, script ...string) []byte {
 	return runLogged(t, m.dir+"/operator", "set -x\n"+strings.Join(script, "\n"))
 }
 
-// cloneRelease11 puts the deploy and bin directories of release 1.1 into the operator's ~/1.1, and returns that path.
-func (m machines) cloneRelease11(t *testing.T) string {
+// cloneRelease puts the deploy and bin directories of a release into the operator's home, as in ~/1.2, and returns that path.
+func (m machines) cloneRelease(t *testing.T, release string) string {
 	t.Helper()
-	clone := m.dir + "/home/1.1"
-	runLogged(t, "install", "-D", testbin.BuildRelease(t, release11), clone+"/bin/session-manager")
+	clone := m.dir + "/home/" + release
+	runLogged(t, "install", "-D", testbin.BuildRelease(t, releases[release]), clone+"/bin/session-manager")
 	runLogged(t, "cp", m.dir+"/programs/etcd", clone+"/bin/")
-	runLogged(t, "git", "-C", "../..", "archive", "--output", clone+".tar", release11, "deploy")
+	runLogged(t, "git", "-C", "../..", "archive", "--output", clone+".tar", releases[release], "deploy")
 	runLogged(t, "tar", "-C", clone, "-xf", clone+".tar")
 	return clone
 }

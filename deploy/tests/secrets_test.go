@@ -1,6 +1,8 @@
 package tests_test
 
 import (
+	"crypto/tls"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -50,4 +52,39 @@ func TestComposeGeneratesAllSecrets(t *testing.T) {
 			t.Errorf("%s is empty", name)
 		}
 	}
+}
+
+// likeLibreSSL makes OpenSSL write explicit curve parameters and no key identifiers, unless a command asks otherwise.
+const likeLibreSSL = `#!/bin/sh
+PATH=${PATH#*:}
+case "$*" in
+*named_curve*) ;;
+*-newkey*) set -- "$@" -pkeyopt ec_param_enc:explicit ;;
+esac
+for argument; do
+    for name in subjectKeyIdentifier authorityKeyIdentifier; do
+        [ "$previous" != -extfile ] || grep -q $name "$argument" || echo $name=none >>"$argument"
+    done
+    previous=$argument
+done
+exec openssl "$@"
+`
+
+func TestCertificatesDontDependOnTheDefaultsOfOpenSSL(t *testing.T) {
+	testbin.Require(t, "openssl", "openssl")
+	testbin.DependOn(t, "../secrets.sh")
+	t.Parallel()
+	dir := t.TempDir()
+	must(t, os.WriteFile(dir+"/openssl", []byte(likeLibreSSL), 0o700))
+
+	runLogged(t, "env", "PATH="+dir+":"+os.Getenv("PATH"), "../secrets.sh", built.Dir(t)+"/session-manager", dir)
+
+	for cert, key := range map[string]string{"/etcd_ca": "/etcd_ca_key", "/etcd_cert": "/etcd_key"} {
+		pair, err := tls.LoadX509KeyPair(dir+cert, dir+key)
+		must(t, err)
+		if len(pair.Leaf.SubjectKeyId) == 0 || len(pair.Leaf.AuthorityKeyId) == 0 {
+			t.Errorf("%s lacks a key identifier", cert)
+		}
+	}
+	runLogged(t, "openssl", "verify", "-x509_strict", "-CAfile", dir+"/etcd_ca", dir+"/etcd_cert")
 }

@@ -1,7 +1,7 @@
 """An Ansible module that checks a machine's services.
 
-It returns "problems", by service, and "primary". With wait_for, it waits until those services are healthy, and fails with their logs if
-they aren't in time.
+It returns "machine", with fields that planner/survey.py documents. With wait_for, it waits until those services are healthy, and fails
+with their logs if they aren't in time.
 """
 
 import http.client
@@ -45,6 +45,7 @@ class Machine:
         self.key = key
         self.peers = peers  # the other nodes that must be in the cluster
         self.primary = False
+        self.stranded = False
         self.owned = 0
         self.incarnation = ""
         self.checks: dict[str, Callable[[], None]] = {
@@ -71,6 +72,8 @@ class Machine:
     def check_patroni(self) -> None:
         self.primary = get(8008, "/primary", "/etc/patroni/patroni")[0] == 200
         if not self.primary and get(8008, "/quorum", "/etc/patroni/patroni")[0] != 200:
+            state = json.loads(get(8008, "/patroni", "/etc/patroni/patroni")[1])
+            self.stranded = state.get("role") != "primary" and state.get("replication_state") != "streaming" and not state.get("pause")
             raise Unhealthy("Postgres is neither the primary nor a synchronous standby")
 
     def check_haproxy(self) -> None:
@@ -136,7 +139,8 @@ def main() -> None:
     machine = Machine(module.params["key"], module.params["peers"])
 
     if module.params["wait_for"] is None:
-        module.exit_json(problems=machine.problems(list(machine.checks)), primary=machine.primary)
+        problems = machine.problems(list(machine.checks))
+        module.exit_json(machine={"problems": problems, "primary": machine.primary, "stranded": machine.stranded})
 
     for service, problem in machine.wait(module.params["wait_for"], module.params["steady"]).items():
         _, log, _ = module.run_command(["journalctl", "--unit", service, "--lines", "10", "--output", "cat"])

@@ -13,21 +13,26 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 CHECKSUMS = [
+    "/etc/cluster-heartbeat/*",
     "/etc/etcd/*",
     "/etc/haproxy/*",
+    "/etc/needrestart/conf.d/session-manager.conf",
     "/etc/patroni/*",
     "/etc/pgbackrest/*",
     "/etc/postgresql-common/postgres_*",
     "/etc/session-manager/*",
+    "/etc/systemd/system/cluster-heartbeat.*",
     "/etc/systemd/system/etcd.service",
     "/usr/local/bin/etcd",
     "/usr/local/bin/session-manager",
     "/var/lib/postgresql/.postgresql/root.crt",
 ]
 TEXTS = [
+    "/etc/cluster-heartbeat/url",
     "/etc/default/session-manager",
     "/etc/haproxy/haproxy.cfg",
     "/etc/pgbackrest/conf.d/bucket.conf",
+    "/etc/pgbackrest/heartbeat_url",
     "/etc/pgbackrest/pgbackrest.conf",
     "/etc/session-manager.yaml",
     "/etc/systemd/system/session-manager.service",
@@ -99,6 +104,7 @@ def main() -> None:
         "data": matches(DATA),
         "databases": databases(),
         "patroni": any("disabled" in read(path).splitlines() for path in glob("/etc/postgresql/*/*/start.conf")),
+        "version": (output("/usr/local/bin/session-manager", "version") or "").removeprefix("session-manager").strip(),
         "etcd_version": "".join(re.findall(r"etcd Version: ([\d.]+)", output("/usr/local/bin/etcd", "--version") or "")),
         "acme_server": "".join(re.findall(r"^server = (\S+)", renewal, re.MULTILINE)),
         "checksums": {path: hashlib.sha256(Path(path).read_bytes()).hexdigest() for path in files},

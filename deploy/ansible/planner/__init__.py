@@ -1,11 +1,13 @@
 """Decides what the playbook does. It runs on the operator's machine, and connects to no other.
 
-    inventory  reads what the operator wants
+    inventory  reads what the operator wants, with spelling to undo YAML's guesses
     survey     holds what a machine has
     stages     decides whether each machine is created, joined or updated, and whether that is safe
+    tool       runs session-manager, which validates the settings
     secrets    generates the secrets that don't exist yet
     files      lists the files that each machine should have, with the texts of configs
     conflicts  finds what would be lost by installing them
+    changes    names the versions and settings that they change
     plan       runs these steps, and lists each machine's work
 
 Each machine keeps a record in /var/lib/session-manager-setup.json: its stage, the services that still need a restart, and the checksums

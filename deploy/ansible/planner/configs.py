@@ -47,7 +47,7 @@ def node(cluster: Cluster, name: str) -> dict[str, Any]:
     }
     if (cluster.secrets_dir / "store_key").exists():
         settings["store-key-file"] = "store_key"
-    settings |= cluster.settings[name]
+    settings = {flag: value for flag, value in (settings | cluster.settings[name]).items() if value is not None}
 
     for flag, value in settings.items():
         if flag.endswith("-file") and "/" not in str(value):

@@ -8,7 +8,14 @@ from urllib.parse import urlsplit
 import yaml
 
 from . import CORE, configs
-from .files import BUCKET_CONFIG, HAPROXY_CONFIG, NODE_CONFIG, File, Kind
+from .files import (
+    BACKUP_HEARTBEAT_URL,
+    BUCKET_CONFIG,
+    HAPROXY_CONFIG,
+    NODE_CONFIG,
+    File,
+    Kind,
+)
 from .inventory import Cluster
 from .secrets import GENERATED
 from .survey import Survey
@@ -38,7 +45,7 @@ def check_layout(cluster: Cluster, name: str, survey: Survey) -> Iterable[str]:
         database = current.netloc.rpartition("@")[2] + current.path
         yield f"The cluster's database is {database}, and the playbook never changes that. Correct postgres in the inventory."
     elif name in CORE and not cluster.postgres and not survey.patroni:
-        yield "This cluster has no Patroni. First follow deploy/docs/postgres.md#adopt-patroni."
+        yield "This cluster has no Patroni. First follow deploy/docs/old-upgrades.md#adopt-patroni."
 
     if "tls-cert-file" not in survey.settings:
         yield "This cluster's nodes have no TLS. First follow deploy/docs/old-upgrades.md#from-05."
@@ -78,7 +85,7 @@ def check_secret(cluster: Cluster, file: File) -> Iterable[str]:
 
 def check_edit(survey: Survey, file: File) -> Iterable[str]:
     variable = next(variable for prefix, variable in VARIABLES.items() if file.path.startswith(prefix))
-    if file.path not in survey.texts:
+    if file.path not in survey.texts or file.path == BACKUP_HEARTBEAT_URL:
         yield f"{file.path} differs from the inventory's. Keep it through {variable}, or delete it."
     elif lost := lost_settings(survey, file):
         yield f"{file.path} has settings that the inventory lacks: {', '.join(lost)}. Keep them through {variable}, or delete them."

@@ -18,9 +18,13 @@ NODE_CONFIG = "/etc/session-manager.yaml"
 HAPROXY_CONFIG = "/etc/haproxy/haproxy.cfg"
 BUCKET_CONFIG = "/etc/pgbackrest/conf.d/bucket.conf"
 BACKUP_CONFIG = "/etc/pgbackrest/pgbackrest.conf"
+BACKUP_HEARTBEAT_URL = "/etc/pgbackrest/heartbeat_url"
+HEARTBEAT_URL = "/etc/cluster-heartbeat/url"
 
 # The group and mode of each directory that no package creates.
 DIRECTORIES = {
+    "/etc/cluster-heartbeat": ("root", "0700"),
+    "/etc/needrestart/conf.d": ("root", "0755"),
     "/etc/etcd": ("root", "0700"),
     "/etc/session-manager": ("root", "0700"),
     "/etc/patroni": ("postgres", "0750"),
@@ -64,6 +68,7 @@ class File:
 
 def of(cluster: Cluster, name: str, survey: Survey) -> list[File]:
     files = list(node(cluster, name, survey))
+    files.append(File("/etc/needrestart/conf.d/session-manager.conf", shipped("ansible/files/needrestart.conf"), Kind.LATEST, mode="0644"))
     if name in CORE:
         files += etcd(cluster, survey)
         files += haproxy(cluster)
@@ -71,6 +76,8 @@ def of(cluster: Cluster, name: str, survey: Survey) -> list[File]:
             files += postgres(cluster)
         if cluster.backup:
             files += backups(cluster)
+        if cluster.heartbeat_url or HEARTBEAT_URL in survey.checksums:
+            files += heartbeat(cluster)
     return files
 
 
@@ -104,8 +111,9 @@ def node(cluster: Cluster, name: str, survey: Survey) -> Iterable[File]:
             # A password that has never worked may be corrected.
             yield File(path, cluster.postgres.password, Kind.SECRET if survey.member else Kind.LATEST, service)
         elif name not in CORE and file in ("node_cert", "node_key"):
-            # Another copy of the secrets may predate this machine, and then has another, equally valid certificate for it.
-            yield File(path, secret(cluster, file.replace("node", name)), Kind.INITIAL, service)
+            # Another copy of the secrets may predate this machine, and then lacks its certificate.
+            if path not in survey.checksums:
+                yield File(path, secret(cluster, file.replace("node", name)), Kind.INITIAL, service)
         else:
             yield File(path, secret(cluster, file), Kind.SECRET, service)
 
@@ -141,6 +149,17 @@ def haproxy(cluster: Cluster) -> Iterable[File]:
     yield File(HAPROXY_CONFIG, configs.haproxy(cluster).encode(), Kind.CONFIG, "haproxy", "0644", validate="haproxy -c -f %s")
 
 
+def heartbeat(cluster: Cluster) -> Iterable[File]:
+    """Lists the heartbeat's files. An empty URL turns it off."""
+    yield File(HEARTBEAT_URL, cluster.heartbeat_url.encode(), Kind.LATEST)
+    yield File("/etc/cluster-heartbeat/admin_key", secret(cluster, "admin_key") if cluster.heartbeat_url else b"", Kind.LATEST)
+    yield File("/etc/cluster-heartbeat/domain", cluster.domain.encode(), Kind.LATEST)
+    yield File("/etc/cluster-heartbeat/nodes", " ".join(cluster.addresses).encode(), Kind.LATEST)
+    yield File("/etc/cluster-heartbeat/heartbeat.sh", shipped("heartbeat/heartbeat.sh"), Kind.LATEST, mode="0700")
+    for unit in ("cluster-heartbeat.service", "cluster-heartbeat.timer"):
+        yield File(f"/etc/systemd/system/{unit}", shipped(f"heartbeat/{unit}"), Kind.LATEST, "heartbeat", "0644")
+
+
 def for_postgres(path: str, content: bytes, kind: Kind, service: str = "") -> File:
     return File(path, content, kind, service, "0750" if path.endswith(".sh") else "0640", "postgres")
 
@@ -162,7 +181,7 @@ def backups(cluster: Cluster) -> Iterable[File]:
         yield for_postgres(f"/etc/pgbackrest/{file}", shipped(f"pgbackrest/{file}"), Kind.LATEST, "backups")
 
     general, bucket = configs.pgbackrest(cluster)
-    heartbeat = cluster.backup.get("heartbeat_url") or ""
+    url = cluster.backup.get("heartbeat_url") or ""
     yield for_postgres(BACKUP_CONFIG, general.encode(), Kind.CONFIG, "backups")
     yield for_postgres(BUCKET_CONFIG, bucket.encode(), Kind.CONFIG, "backups")
-    yield for_postgres("/etc/pgbackrest/heartbeat_url", f"{heartbeat}\n".encode(), Kind.CONFIG)
+    yield for_postgres(BACKUP_HEARTBEAT_URL, f"{url}\n".encode(), Kind.CONFIG)

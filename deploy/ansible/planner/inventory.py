@@ -9,10 +9,11 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from . import CORE, Refusal, certificate, refuse_if_any
+from .spelling import Spellings
 
 LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory"
 
-SHARED = ("domain", "acme_email", "acme_server", "certificate_files", "backup", "postgres", "secrets_dir", "haproxy_file")
+SHARED = ("domain", "acme_email", "acme_server", "certificate_files", "backup", "postgres", "secrets_dir", "haproxy_file", "heartbeat_url")
 # Ansible's own variables, and the usual prefix of those in a vault.
 FOREIGN = re.compile(r"(ansible|inventory|vault)_.*|groups|group_names|omit|playbook_dir|request")
 # The other services depend on these settings.
@@ -49,6 +50,7 @@ class Cluster:
     backup: dict[str, Any]
     postgres: ManagedPostgres | None
     haproxy: str  # the operator's own configuration, if any
+    heartbeat_url: str
     secrets_dir: Path
 
     def services(self, name: str) -> list[str]:
@@ -64,6 +66,9 @@ def read(machines: dict[str, dict[str, Any]], request: Request) -> Cluster:
     names = sorted(machines, key=lambda name: int(name.removeprefix("node")))
     shared = machines["node1"]
     refuse_if_any(problem for name in names for problem in check_machine(name, machines))
+
+    spellings = Spellings(Path(shared["inventory_file"]))
+    shared = shared | spellings.of_texts({key: shared[key] for key in SHARED if shared.get(key)})
     refuse_if_any(check_shared(shared, request))
 
     def path(given: str) -> Path:
@@ -80,13 +85,14 @@ def read(machines: dict[str, dict[str, Any]], request: Request) -> Cluster:
     return Cluster(
         request=request,
         addresses={name: machines[name]["address"] for name in names},
-        settings={name: machines[name].get("settings") or {} for name in names},
+        settings={name: spellings.of_settings(machines[name].get("settings") or {}) for name in names},
         domain=shared["domain"],
         acme_server="" if site_pem else shared.get("acme_server") or LETS_ENCRYPT,
         site_pem=site_pem,
         backup=shared.get("backup") or {},
         postgres=postgres,
         haproxy=path(shared["haproxy_file"]).read_text() if shared.get("haproxy_file") else "",
+        heartbeat_url=shared.get("heartbeat_url") or "",
         secrets_dir=path(shared.get("secrets_dir") or "~/cluster"),
     )
 
@@ -114,6 +120,8 @@ def check_machine(name: str, machines: dict[str, dict[str, Any]]) -> Iterable[st
         return
     for flag in filter(RESERVED.fullmatch, settings):
         yield f"The playbook sets {flag} itself, so remove it from settings."
+    if (settings.get("admin-key") or settings.get("admin-key-file")) and "api-keys-file" not in settings:
+        yield "Remove the admin key from settings. To keep it, save it as admin_key in ~/cluster, or in your secrets_dir."
 
 
 def check_shared(shared: dict[str, Any], request: Request) -> Iterable[str]:
@@ -127,6 +135,12 @@ def check_shared(shared: dict[str, Any], request: Request) -> Iterable[str]:
     backup = shared.get("backup")
     if backup:
         require_fields("backup", backup, ["endpoint", "region", "bucket", "key", "secret"], ["heartbeat_url", "options"])
+
+    if heartbeat := shared.get("heartbeat_url"):
+        if not re.fullmatch(r"https?://\S+", str(heartbeat)):
+            yield "heartbeat_url must start with https:// or http://."
+        if backup and backup.get("heartbeat_url") == heartbeat:
+            yield "The backup's heartbeat_url would hide the cluster's failures. Remove it, or give it a check of its own."
 
     if postgres := shared.get("postgres"):
         require_fields("postgres", postgres, ["url", "password_file", "ca_file"], [])
@@ -148,4 +162,5 @@ def require_fields(section: str, value: object, required: list[str], optional: l
     fields = value if isinstance(value, dict) else {}
     missing = [f"{section} needs the field {key}." for key in required if not fields.get(key)]
     unknown = [f"{section} has the unknown field {key}." for key in fields if key not in required + optional]
-    refuse_if_any(missing + unknown)
+    misread = [f"Put the {key} of {section} in quotes." for key in required if not isinstance(fields.get(key) or "", str)]
+    refuse_if_any(missing + unknown + misread)

@@ -6,12 +6,15 @@ from . import CORE, refuse_if_any
 from .inventory import Cluster
 from .survey import Stage, Survey
 
+# The oldest release of each system. Earlier ones lack systemd 251.
+SYSTEMS = {"debian": 12.0, "ubuntu": 24.04}
+
 
 def decide(cluster: Cluster, surveys: dict[str, Survey]) -> dict[str, Stage]:
     refuse_if_any(problem for name in surveys for problem in check_system(cluster, name, surveys))
 
     # Once etcd has started, an empty machine can no longer be one of its first members.
-    exists = any(survey.member or "/var/lib/etcd/member" in survey.data for survey in surveys.values())
+    exists = any(survey.has_joined_etcd for survey in surveys.values())
     first = Stage.RESTORING if cluster.request.restore else Stage.CREATING
 
     stages = {}
@@ -32,14 +35,14 @@ def decide(cluster: Cluster, surveys: dict[str, Survey]) -> dict[str, Stage]:
 
 def check_system(cluster: Cluster, name: str, surveys: dict[str, Survey]) -> Iterable[str]:
     survey = surveys[name]
-    if survey.system != "debian" or int(survey.release or 0) < 12 or not survey.systemd:
-        yield f"{name} runs {survey.system} {survey.release}, but needs Debian 12 or newer, with systemd."
+    if survey.system not in SYSTEMS or float(survey.release or 0) < SYSTEMS[survey.system] or not survey.systemd:
+        yield f"{name} runs {survey.system} {survey.release}, but needs Debian 12, Ubuntu 24.04 or newer, with systemd."
     if not survey.has_address:
         yield f"{name} has no network interface with the address {cluster.addresses[name]}."
 
-    # Debian's release decides the version of Postgres, and a standby needs the primary's.
+    # The release decides the version of Postgres, and a standby needs the primary's.
     if survey.empty and "patroni" in cluster.services(name) and len({surveys[other].release for other in CORE}) > 1:
-        yield "node1, node2 and node3 need the same release of Debian."
+        yield "node1, node2 and node3 need the same release of the same system."
 
     if not (survey.empty or survey.member or survey.stage):
         yield f"{name} is neither empty nor part of a cluster. It has: {', '.join((survey.databases + survey.data)[:3])}."
@@ -86,8 +89,17 @@ def check_health(cluster: Cluster, surveys: dict[str, Survey], stages: dict[str,
         if stages[name] == Stage.JOINING or not (survey.member or replacing):
             continue
         for service in ("etcd", "patroni") if survey.patroni else ("etcd",):
+            if service == "patroni" and needs_rebuild(name, surveys):
+                continue
             if service in survey.problems and (replacing or service not in survey.pending):
                 yield f"{service} on {name} isn't healthy: {survey.problems[service]}. See: journalctl -u {service}"
 
     if replacing and not cluster.postgres and not any(survey.primary for survey in surveys.values()):
         yield "Postgres has no primary from which to copy the database. See: patronictl list"
+
+
+def needs_rebuild(name: str, surveys: dict[str, Survey]) -> bool:
+    """Reports whether a standby is stranded while the other two are the primary and its synchronous standby."""
+    others = [surveys[other] for other in CORE if other != name]
+    healthy = all(other.member and "patroni" not in other.problems for other in others)
+    return surveys[name].member and surveys[name].stranded and healthy and sum(other.primary for other in others) == 1

@@ -28,14 +28,16 @@ class Survey:
     data: list[str] = field(default_factory=list)  # the paths that show that it is in use
     databases: list[str] = field(default_factory=list)
     patroni: bool = False  # whether Patroni manages its Postgres
+    version: str = ""  # of the installed session-manager
     etcd_version: str = ""
     acme_server: str = ""  # where certbot renews the site's certificate
     checksums: dict[str, str] = field(default_factory=dict)  # by path
     texts: dict[str, str] = field(default_factory=dict)  # the configuration files, by path
     problems: dict[str, str] = field(default_factory=dict)  # by service, including those that it doesn't run
     primary: bool = False
+    stranded: bool = False  # Patroni runs, but its standby gets nothing from the primary
 
-    # The machine's record.
+    # The machine's record. The planner of 1.2 fails on any further field.
     stage: str = ""
     pending: list[str] = field(default_factory=list)
     installed: list[str] = field(default_factory=list)
@@ -43,6 +45,14 @@ class Survey:
     @property
     def empty(self) -> bool:
         return not (self.stage or self.data or self.databases)
+
+    @property
+    def has_joined_etcd(self) -> bool:
+        return self.member or "/var/lib/etcd/member" in self.data
+
+    @property
+    def has_data(self) -> bool:
+        return self.has_joined_etcd or self.patroni or bool(self.databases)
 
     @property
     def member(self) -> bool:

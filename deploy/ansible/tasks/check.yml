@@ -22,7 +22,7 @@
 
 - name: Combine the results
   ansible.builtin.set_fact:
-    found: "{{ survey.machine | combine({'problems': health.problems, 'primary': health.primary}) }}"
+    found: "{{ survey.machine | combine(health.machine) }}"
   no_log: true
 
 - name: Plan
@@ -68,3 +68,17 @@
   ansible.builtin.debug:
     msg: "{{ plan.summary }}"
   run_once: true
+
+- name: Confirm what an outdated copy could have caused
+  when: plan.question != '' and not ansible_check_mode and lookup('ansible.builtin.env', 'CLUSTER_INTERACTIVE') == 'true'
+  block:
+    - name: Ask
+      ansible.builtin.pause:
+        prompt: "{{ plan.question }}"
+      register: answer
+
+    - name: Stop without changing anything
+      ansible.builtin.fail:
+        msg: Nothing was changed.
+      run_once: true
+      when: answer.user_input | trim | lower not in ['y', 'yes']

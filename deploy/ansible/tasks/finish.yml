@@ -7,6 +7,8 @@
   loop: "{{ plan.keep }}"
   loop_control:
     label: "{{ item | basename }}"
+  vars:
+    ansible_remote_tmp: "{{ lookup('ansible.builtin.env', 'CLUSTER_WORK_DIR') }}"
   delegate_to: localhost
   run_once: true
   become: false

@@ -10,7 +10,7 @@
       request: "{{ request }}"
       surveys: "{{ surveys }}"
       dry_run: "{{ ansible_check_mode }}"
-      work_dir: "{{ lookup('ansible.builtin.config', 'DEFAULT_LOCAL_TMP') }}" # private, and deleted when the run ends
+      work_dir: "{{ lookup('ansible.builtin.env', 'CLUSTER_WORK_DIR') }}" # see run.sh
   delegate_to: localhost
   run_once: true
   become: false

@@ -1,4 +1,4 @@
-# Puts the Postgres of new machines under Patroni, and admits the nodes that have no Postgres of their own.
+# Puts the Postgres of new machines under Patroni, rebuilds a stranded standby, and admits the nodes that have no Postgres of their own.
 - name: Find Postgres's configuration
   ansible.builtin.find:
     paths: /etc/postgresql
@@ -56,6 +56,10 @@
   ansible.builtin.command: timeout 1h /etc/patroni/setup.sh clone
   when: me.new and not me.first_primary
   changed_when: true
+
+- name: Rebuild a standby that can't catch up
+  ansible.builtin.script: files/rebuild-standby.sh
+  when: me.rebuild
 
 - name: Admit the other nodes
   ansible.builtin.blockinfile:

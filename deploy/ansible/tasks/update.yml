@@ -46,6 +46,14 @@
     enabled: true
   when: me.core
 
+- name: Start the heartbeat
+  ansible.builtin.systemd_service:
+    name: cluster-heartbeat.timer
+    state: started
+    enabled: true
+    daemon_reload: true
+  when: "'heartbeat' in me.services and not ansible_check_mode"
+
 - name: Wait until the machine is healthy
   health:
     wait_for: "{{ me.runs }}"

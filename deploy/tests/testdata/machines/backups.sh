@@ -2,13 +2,6 @@
 
 heartbeats() { grep -c /heartbeat ~/requests; }
 
-# start_receiver logs heartbeats and webhook calls with their source. It fails every POST, so each backup has undelivered events.
-start_receiver() {
-    mkdir ~/receiver
-    touch ~/receiver/heartbeat
-    python3 -m http.server --bind 10.0.0.100 --directory ~/receiver 8000 >~/requests 2>&1 &
-}
-
 await_heartbeat() {
     before=$(heartbeats)
     until [ "$(heartbeats)" -gt "$before" ]; do sleep 1; done
@@ -56,11 +49,11 @@ bucket_outage() {
 
 # start_copy_on_production_etcd starts the spare machine's node with production's configuration, except for the database.
 start_copy_on_production_etcd() {
-    grep node /etc/hosts | ssh "$spare" 'cat >>/etc/hosts; cp /etc/session-manager.yaml /root/'
-    ssh -n root@node2 tar -C /etc -c session-manager | ssh "$spare" tar -C /etc -x
+    grep node /etc/hosts | ssh "root@$spare" 'cat >>/etc/hosts; cp /etc/session-manager.yaml /root/'
+    ssh -n root@node2 tar -C /etc -c session-manager | ssh "root@$spare" tar -C /etc -x
     ssh -n root@node2 cat /etc/session-manager.yaml | grep -v -e ^--- -e ^store -e sslmode -e ^tls- -e advertise -e ^name |
-        ssh "$spare" 'cat >>/etc/session-manager.yaml'
-    ssh -n "$spare" systemctl start --no-block session-manager
+        ssh "root@$spare" 'cat >>/etc/session-manager.yaml'
+    ssh -n "root@$spare" systemctl start --no-block session-manager
 }
 
 # check_loss SECONDS fails if a message of ~/before is gone that was older than that at the time $disaster.

@@ -23,6 +23,7 @@ mount -t devpts -o newinstance,ptmxmode=666,mode=620,gid=5 devpts dev/pts
 ln -s pts/ptmx dev/ptmx
 
 # cloud-init does this at every boot.
+[ -d home/admin ] || chroot . useradd --create-home --shell /bin/bash admin
 grep -rq '^preserve_hostname: true' etc/cloud/cloud.cfg.d || echo "machine-${1##*.}" >etc/hostname
 sed -e '/^## template/d' -e "s/{{hostname}}/$(cat etc/hostname)/" etc/cloud/templates/hosts.debian.tmpl >etc/hosts
 until ip route | grep -q eth1; do sleep 0.1; done

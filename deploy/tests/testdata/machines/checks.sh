@@ -42,8 +42,34 @@ refuses() {
 
 journals() {
     for machine in $(running); do
-        for unit in session-manager etcd patroni haproxy database-backup; do
+        for unit in session-manager etcd patroni haproxy database-backup cluster-heartbeat; do
             ssh -n "root@$machine" journalctl -q -n 15 -u $unit || true
         done
     done
 }
+
+# beats succeeds if a run of the heartbeat on all machines requests the monitor's URL. Their reasons are in ~/reasons.
+beats() {
+    before=$(grep -c /cluster ~/requests) || true
+    for machine in node1 node2 node3; do ssh -n root@$machine /etc/cluster-heartbeat/heartbeat.sh || true; done >~/reasons 2>&1
+    cat ~/reasons
+    [ "$(grep -c /cluster ~/requests)" -gt "$before" ]
+}
+
+# is_silent REASON succeeds if no machine sends the heartbeat, and one gives that reason.
+is_silent() { ! beats && grep -q "$1" ~/reasons; }
+
+# strand MACHINE keeps a machine's Postgres stopped until the primary has removed the log that it needs, with lower limits.
+strand() {
+    ssh -n "root@$1" systemctl stop patroni
+    ssh -n root@node2 patronictl edit-config --force --quiet --pg max_slot_wal_keep_size=16MB --pg wal_keep_size=16MB
+    await has_other_primary "$1"
+    await prints ^16MB sql "$(primary)" 'SHOW wal_keep_size'
+    for _ in $(seq 8); do sql "$(primary)" "SELECT pg_create_restore_point('filler'), pg_switch_wal(); CHECKPOINT"; done
+
+    ssh -n root@node2 patronictl edit-config --force --quiet --pg max_slot_wal_keep_size=4GB --pg wal_keep_size=1GB
+    ssh -n "root@$1" systemctl start patroni
+    await logged "$1" patroni 'has.already.been.removed'
+}
+
+has_other_primary() { leader=$(primary) && [ "$leader" != "$1" ]; }

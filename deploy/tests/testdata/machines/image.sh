@@ -1,6 +1,6 @@
 #!/bin/sh
 # Builds the machines' disk image, unless it is up to date. Needs root, debootstrap, pip and the internet. The image has two layers:
-#   debian    Debian 12, with a package repository in /srv/packages
+#   debian    Debian 13, with a package repository in /srv/packages
 #   patroni   Patroni's Python packages in /srv/wheels, and Patroni installed from them
 # After you change the steps below, delete the image.
 set -eu
@@ -11,8 +11,8 @@ export DEBIAN_FRONTEND=noninteractive LC_ALL=C.UTF-8
 
 # The second line has only dependencies of the available packages, which would take each machine long to install.
 installed="systemd-sysv dbus openssh-server sudo python3 python3-apt ca-certificates iproute2 procps ffmpeg libheif-examples
-    perl locales libllvm14 libxslt1.1 libpq5 libcurl4 libjson-perl python3-distutils python3-certbot ssl-cert ucf netbase"
-available="postgresql haproxy python3-venv curl certbot pgbackrest acl"
+    perl locales libllvm19 libxslt1.1 libpq5 libcurl4t64 libjson-perl python3-certbot ssl-cert ucf netbase"
+available="postgresql haproxy python3-venv curl certbot pgbackrest acl needrestart docker.io docker-cli docker-compose busybox-static"
 
 # layer NAME INPUTS runs build_NAME, unless the layer was built from the same inputs.
 layer() {
@@ -27,7 +27,7 @@ layer() {
 build_debian() {
     mkdir -p "$root/etc/dpkg/dpkg.cfg.d" "$root/srv/packages/partial"
     printf '%s\n' force-unsafe-io 'path-exclude=/usr/share/locale/*/*' >"$root/etc/dpkg/dpkg.cfg.d/quick"
-    unshare --mount debootstrap --variant=minbase bookworm "$root" http://deb.debian.org/debian
+    unshare --mount debootstrap --variant=minbase trixie "$root" http://deb.debian.org/debian
     echo 'APT::Install-Recommends false;' >"$root/etc/apt/apt.conf.d/quick"
     printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$root/usr/sbin/policy-rc.d"
     cp /etc/hosts "$root/etc/"
@@ -37,7 +37,7 @@ build_debian() {
     chroot "$root" sh -e <<'END'
 cd /srv/packages
 apt-ftparchive packages . >Packages
-apt-ftparchive -o APT::FTPArchive::Release::Codename=bookworm release . >../Release
+apt-ftparchive -o APT::FTPArchive::Release::Codename=trixie release . >../Release
 mv ../Release .
 echo 'deb [trusted=yes] file:/srv/packages ./' >/etc/apt/sources.list
 apt-get clean
@@ -56,7 +56,7 @@ build_patroni() {
     work=$(mktemp -d)
     python3 -m venv "$work/venv"
     "$work/venv/bin/pip" install -q -r "$patroni/build-requirements.txt"
-    "$work/venv/bin/pip" download -q --no-deps --use-pep517 --no-build-isolation --python-version 3.11 -d "$root/srv/wheels" \
+    "$work/venv/bin/pip" download -q --no-deps --use-pep517 --no-build-isolation --python-version 3.13 -d "$root/srv/wheels" \
         -r "$patroni/build-requirements.txt" -r "$patroni/requirements.txt"
 
     # The installation runs in a scratch layer, so that machines don't get python3-venv with it.

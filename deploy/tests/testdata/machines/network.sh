@@ -29,9 +29,11 @@ echo "$dns" >/etc/hosts
 for n in 1 2 3 4; do echo "10.0.0.$n node$n"; done >>/etc/hosts
 sed -i 's/^hosts:.*/hosts: files/' /etc/nsswitch.conf
 
+# The playbook and the manual's commands log in as admin, and the tests' own checks as root.
 # The default key exchange costs several times as much CPU.
 ssh-keygen -q -t ed25519 -N '' -f ssh_key
 cat >/etc/ssh/ssh_config <<END
+User admin
 IdentityFile $HOME/ssh_key
 StrictHostKeyChecking no
 UserKnownHostsFile /dev/null
@@ -59,6 +61,8 @@ certificate servers "$@" subjectAltName=DNS:s3.example,DNS:acme.example,DNS:db.e
 provider=$disks/provider
 install -D -m 600 ssh_key.pub "$provider/root/.ssh/authorized_keys"
 chmod 700 "$provider/root"
+install -D -m 644 ssh_key.pub "$provider/etc/skel/.ssh/authorized_keys"
+echo 'admin ALL=(ALL) NOPASSWD: ALL' | install -D -m 440 /dev/stdin "$provider/etc/sudoers.d/admin"
 install -D -m 644 tls/ca.pem "$provider/usr/local/share/ca-certificates/test.crt"
 for root in "" "$provider"; do
     for name in ca-certificates.crt "$(openssl x509 -noout -hash -in tls/ca.pem).0"; do
@@ -68,9 +72,11 @@ done
 mkdir -p "$provider/etc/cloud/templates" "$provider/etc/cloud/cloud.cfg.d"
 printf '## template:jinja\n127.0.1.1 {{hostname}}\n%s\n' "$dns" >"$provider/etc/cloud/templates/hosts.debian.tmpl"
 
-mkdir -p clone/bin media
+mkdir -p clone/bin cluster media tmp
 ln -s "$repository/Makefile" "$repository/deploy" clone/
-ln -s "$repository/bin/ansible" "$PROGRAMS/session-manager" "$PROGRAMS/etcd" clone/bin/
+ln -s "$repository/bin/ansible-newest" clone/bin/ansible
+ln -s "$repository/bin/ansible" clone/bin/ansible-system
+ln -s "$PROGRAMS/session-manager" "$PROGRAMS/etcd" clone/bin/
 
 "$PROGRAMS/whatsapp-emulator" --listen 10.0.0.100:4000 --media-dir media >emulator.log 2>&1 &
 for n in 1 2 3; do power on "10.0.0.$n"; done

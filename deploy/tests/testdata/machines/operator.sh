@@ -1,6 +1,7 @@
 # The functions of the operator's shell.
 whatsapp=http://10.0.0.100:4000
 site=https://whatsapp.example
+export VERSION=test # the clone has no changelog
 
 . deploy/tests/testdata/machines/checks.sh
 . deploy/tests/testdata/machines/traffic.sh
@@ -66,17 +67,18 @@ destroy() {
 
 # inventory writes cluster.yml for three machines, with the site's certificate from the test CA and the emulator's settings.
 inventory() {
-    cp deploy/ansible/cluster.example.yml cluster.yml
+    cp deploy/ansible/cluster.example.yml ~/cluster/cluster.yml
+    set_variable ansible_user admin
     unset_variable acme_email
     set_variable certificate_files "[$HOME/tls/site.pem, $HOME/tls/site.key]"
     settings
 }
 
-unset_variable() { sed -i "/^    $1:/d" cluster.yml; }
+unset_variable() { sed -i "/^    $1:/d" ~/cluster/cluster.yml; }
 
 set_variable() {
     unset_variable "$1"
-    echo "    $1: $2" >>cluster.yml
+    echo "    $1: $2" >>~/cluster/cluster.yml
 }
 
 # settings ['NAME: VALUE'] replaces the inventory's settings with the emulator's and the given one.
@@ -94,5 +96,19 @@ SESSION_MANAGER_WEBHOOK_ALLOW_PRIVATE=true
 END
 }
 
-# cluster [VARIABLE=VALUE...] runs "make cluster", and copies its output to ~/output.
-cluster() { bash -o pipefail -c '"$@" 2>&1 | tee ~/output' - make cluster INVENTORY=cluster.yml VERSION=test PROGRAMS="$PROGRAMS" "$@"; }
+# cluster [VARIABLE=VALUE...] runs "make cluster", and copies its output to ~/output. No run may leave a temporary file.
+cluster() {
+    code=0
+    TMPDIR=~/tmp bash -o pipefail -c '"$@" 2>&1 | tee ~/output' - make cluster INVENTORY=~/cluster/cluster.yml "$@" || code=$?
+    [ -z "$(find ~/tmp ~/.ansible/tmp -type f 2>/dev/null)" ] || fail "the run has left temporary files"
+    return $code
+}
+
+# cluster_on_terminal ANSWER [VARIABLE=VALUE...] is like cluster, but has a terminal, and answers the question.
+cluster_on_terminal() {
+    answer=$1
+    shift
+    : >~/output
+    { await grep -qF '[y/N]' ~/output && sleep 3 && printf '%s\r' "$answer" && await grep -q 'PLAY RECAP' ~/output; } |
+        ANSIBLE_NOCOLOR=1 script -qefc "make cluster INVENTORY=~/cluster/cluster.yml $*" ~/output
+}

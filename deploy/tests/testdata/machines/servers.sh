@@ -56,3 +56,40 @@ runuser -u postgres -- psql -c "CREATE USER app PASSWORD '$(cat ~/database_passw
 systemctl restart 'postgresql@*'
 END
 }
+
+# start_receiver logs heartbeats and webhook calls with their source in ~/requests. It fails every POST, so events stay undelivered.
+start_receiver() {
+    mkdir ~/receiver
+    touch ~/receiver/heartbeat ~/receiver/cluster
+    python3 -m http.server --bind 10.0.0.100 --directory ~/receiver 8000 >~/requests 2>&1 &
+}
+
+# prepare_compose_server installs what docs/server.md needs on the machine "server", whose API will be at $server.
+server=http://10.0.0.6:3001
+prepare_compose_server() {
+    power on 10.0.0.6
+    echo '10.0.0.6 server' >>/etc/hosts
+    tar -ch deploy/compose-single.yml bin/session-manager | ssh server 'mkdir session-manager; tar -x -C session-manager'
+    ssh server 'cat >session-manager/deploy/.env' <<END
+PUBLIC_ADDRESS=${server#http://}
+SESSION_MANAGER_WHATSAPP_ENDPOINT=ws://10.0.0.100:4000/ws/chat
+SESSION_MANAGER_WHATSAPP_ROOT_KEY=$(root_key)
+SESSION_MANAGER_WEBHOOK_ALLOW_PRIVATE=true
+END
+
+    # Docker changes the settings of the machine's own network, and its storage can't be on the machine's overlay. The image is a stand-in.
+    ssh root@server sh -e <<'END'
+mount --bind /proc/sys/net /proc/sys/net
+mount -o remount,bind,rw /proc/sys/net
+mount --mkdir -t tmpfs docker /var/lib/docker
+apt-get update -q
+apt-get install -qy docker.io docker-cli docker-compose busybox-static </dev/null
+
+install -D -t image/bin /bin/busybox
+chroot image /bin/busybox --install -s /bin
+install -d -o 65532 -g 65532 image/data
+install ~admin/session-manager/bin/session-manager image/
+tar -C image -c . | docker import -c 'USER 65532:65532' -c 'ENV SESSION_MANAGER_DATA=/data TMPDIR=/data' \
+    -c 'ENTRYPOINT ["/session-manager"]' - session-manager:local
+END
+}

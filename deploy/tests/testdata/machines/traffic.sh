@@ -21,6 +21,12 @@ send_text() {
     await prints "^$1\$" shown
 }
 
+# receive_text TEXT makes the contact write to account 51, and waits until the account has stored the message.
+receive_text() {
+    curl -sSf -o /dev/null $whatsapp/phones/$contact/messages -d "{\"to\":\"5491100000051\",\"text\":\"incoming-$1\"}"
+    await prints "incoming-$1" api $site/chats/$contact/messages >/dev/null
+}
+
 # start_traffic links the accounts. Each then receives and sends a message every few seconds, until stop_traffic.
 start_traffic() {
     mkdir ~/traffic
