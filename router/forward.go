@@ -32,6 +32,7 @@ func (r *Router) forward(req *call.Request, address string) (resp call.Response,
 	}
 	switch {
 	case err != nil:
+		r.unanswered.Store(address, time.Now())
 		return call.NotStarted(fmt.Sprintf("node at %s: %v", address, err)), r.classify(address, err)
 	case resp.Status == codes.NotOwner.Status, resp.NotStarted != "":
 		return call.NotStarted("node at " + address + ": it does not own the account yet, or no longer does"), notStarted
@@ -76,6 +77,7 @@ func (r *Router) classify(address string, err error) outcome {
 // may not have stored them.
 func (r *Router) Disconnect(address string) {
 	r.peerClient.Disconnect(address)
+	r.unanswered.Delete(address)
 	r.relayReports(r.reports.forget(address)...)
 }
 

@@ -8543,7 +8543,8 @@ components:
         check:
           type: string
           description: >-
-            `store`, `whatsapp`, `peers`, `disk`, `memory`, `gomemlimit`, `crashes`, `files`, `overload`, `clock`, `flags` or `retention`.
+            `store`, `whatsapp`, `peers`, `disk`, `memory`, `gomemlimit`, `crashes`, `files`, `failing`, `overload`, `clock`,
+            `flags` or `retention`.
             Later releases may add others.
         effect:
           type: string

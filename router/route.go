@@ -76,9 +76,15 @@ func (r *Router) route(req *call.Request) call.Response {
 			r.waiting.Release(req.CallerHolder(), 1)
 		}
 	}()
+
+	var at account.OwnerLocation
+	var resp call.Response
+	var result outcome
+	defer func() { r.countForward(req, at, resp) }()
+
 	for {
-		at := r.directory().Locate(req.Cliente)
-		resp, result := r.attempt(req, at)
+		at = r.directory().Locate(req.Cliente)
+		resp, result = r.attempt(req, at)
 		// A send whose connection broke may have run. Its outcome stays unknown unless a later attempt gives a definite
 		// result.
 		lost := broke && flags&call.Idempotent != 0
@@ -230,6 +236,7 @@ func (r *Router) run(ctx context.Context, req *call.Request, s account.Session, 
 	}
 	req.Epoch = epoch
 	resp := req.Action.Owner(ctx, req, s)
+	r.countUnconnected(req, s, resp)
 	if flags&call.Deletes != 0 && resp.Status == http.StatusNoContent {
 		ctx, cancel := context.WithTimeout(ctx, api.EraseWait)
 		defer cancel()

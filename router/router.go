@@ -39,6 +39,7 @@ import (
 	"session-manager/node/lib/fair"
 	"session-manager/node/lib/lograte"
 	"session-manager/node/lib/netguard"
+	"session-manager/node/lib/tally"
 	"session-manager/node/media/convert"
 	"session-manager/node/media/spool"
 	"session-manager/node/ownership"
@@ -100,6 +101,7 @@ type Config struct {
 	Log       *slog.Logger
 	AccessLog bool                 // log every request
 	Registry  *prometheus.Registry // receives the router's metrics, and is served at /metrics
+	Results   *tally.Tally         // counts the results of forwards, and sends that a lost connection has prevented; optional
 
 	TrustedProxies []netip.Prefix // proxies whose X-Forwarded-For names the caller in logs
 
@@ -165,6 +167,7 @@ type Router struct {
 	metrics    *metrics
 	inFlight   *quota.InFlight
 	peerClient *peer.Client
+	unanswered sync.Map // by peer address; see LastUnanswered
 	peerServer *peer.Server
 	reports    reports
 

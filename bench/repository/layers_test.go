@@ -22,7 +22,7 @@ var layers = [][]string{
 	{"ring", "node", "node/ownership", "node/codes", "node/sendrules", "node/media/confine", "node/media/samples", "node/media/scrub"},
 	{"node/lib/autokey", "node/lib/bubble", "node/lib/contactcard", "node/lib/lograte", "node/lib/notify", "node/lib/numberform"},
 	{"node/lib/fair", "node/lib/fold", "node/lib/platform", "node/lib/syncbuffer", "node/lib/testwait", "node/lib/textfile", "node/lib/tick"},
-	{"node/lib/parse", "node/lib/phonenumber"},
+	{"node/lib/parse", "node/lib/phonenumber", "node/lib/tally"},
 	{"node/lib/certificate", "node/lib/netguard", "node/lib/numberplan", "node/media/cpulimit", "ring/gossip"},
 	{"node/address"},
 	{"node/address/addresstext", "node/sendlimit"},

@@ -32,6 +32,7 @@ func TestFirstCluster(t *testing.T) {
 		{"replace", current, replacePrimary},
 		{"secrets", current, recoverSecrets(t)},
 		{"remove", current, removeNode},
+		{"room", current, runOutOfRoom},
 		{"manual", current, followManual(t)},
 	}
 
@@ -153,6 +154,18 @@ var applyBadSetting = []string{
 	"cluster",
 	`await all_nodes_run "$PROGRAMS"`,
 	"for n in $(running); do ssh -n root@$n grep send-pace.*20ms /run/credentials/session-manager.service/config; done",
+	"check_traffic",
+}
+
+// With node3 drained, node2's restart leaves four of the eight accounts without a node.
+var runOutOfRoom = []string{
+	"bin/session-manager drain node3 --url $site --key-file ~/cluster/admin_key",
+	"settings 'max-sessions: 2'",
+	"not cluster; grep 'no node has room for 4 accounts' ~/output",
+	"not ssh -n root@node3 grep max-sessions /etc/session-manager.yaml",
+
+	"settings; cluster",
+	"bin/session-manager drain node3 --undo --url $site --key-file ~/cluster/admin_key",
 	"check_traffic",
 }
 

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"crypto/x509"
 	"errors"
 	"net"
 	"slices"
@@ -17,15 +18,17 @@ import (
 type impairment string
 
 const (
-	closedPeerPort impairment = "peer-port" // others can't connect to it
-	noOutbound     impairment = "outbound"  // it can't connect to others
-	noGossip       impairment = "gossip"    // it and the others don't see each other in gossip
-	noWhatsApp     impairment = "whatsapp"
-	badDisk        impairment = "disk"
-	noMemory       impairment = "memory"
+	closedPeerPort     impairment = "peer-port" // others can't connect to it
+	noOutbound         impairment = "outbound"  // it can't connect to others
+	noGossip           impairment = "gossip"    // it and the others don't see each other in gossip
+	noWhatsApp         impairment = "whatsapp"
+	noDNS              impairment = "dns" // its sockets to WhatsApp stay open, but probes and webhooks hang
+	expiredCertificate impairment = "certificate"
+	badDisk            impairment = "disk"
+	noMemory           impairment = "memory"
 )
 
-var impairments = []impairment{closedPeerPort, noOutbound, noGossip, noWhatsApp, badDisk, noMemory}
+var impairments = []impairment{closedPeerPort, noOutbound, noGossip, noWhatsApp, badDisk, noMemory, noDNS, expiredCertificate}
 
 func (n *simNode) impair(i impairment) { n.impairment.Store(i) }
 
@@ -36,6 +39,9 @@ func (n *simNode) dial(_ context.Context, m etcd.Member) (net.Conn, error) {
 	to := n.sim.nodes[slices.IndexFunc(n.sim.nodes, func(other *simNode) bool { return other.name == m.Name })]
 	if n.has(noOutbound) || to.has(closedPeerPort) || to.crashed() {
 		return nil, &net.OpError{Op: "dial", Err: syscall.ECONNREFUSED}
+	}
+	if n.has(expiredCertificate) || to.has(expiredCertificate) {
+		return nil, x509.CertificateInvalidError{Reason: x509.Expired}
 	}
 
 	to.mu.Lock()
@@ -64,6 +70,7 @@ func (n *simNode) listen() <-chan struct{} {
 // runChecks returns a loop that reports a check to the leaser, at the production intervals.
 func runChecks(l *liveness.Leaser, name health.Check, check func(ctx context.Context) error) func(context.Context) {
 	return func(ctx context.Context) {
+		var failedAt time.Time
 		for ctx.Err() == nil {
 			start := time.Now()
 			checkCtx, cancel := context.WithTimeout(ctx, liveness.CheckTimeout)
@@ -74,13 +81,12 @@ func runChecks(l *liveness.Leaser, name health.Check, check func(ctx context.Con
 			}
 			l.RecordCheck(name, start, err)
 
-			pause := liveness.CheckInterval
 			if err != nil {
-				pause = liveness.CheckRetryInterval
+				failedAt = time.Now()
 			}
 			select {
 			case <-ctx.Done():
-			case <-time.After(pause):
+			case <-time.After(liveness.CheckPause(failedAt)):
 			}
 		}
 	}
@@ -96,16 +102,42 @@ func (n *simNode) failsWith(i impairment) func(context.Context) error {
 	}
 }
 
-// checkWhatsApp connects to WhatsApp, or times out.
-func (n *simNode) checkWhatsApp(ctx context.Context) error {
+// simWhatsApp is a process's way to WhatsApp.
+type simWhatsApp struct {
+	node   *simNode
+	leaser *liveness.Leaser
+	err    error // of the last attempt to connect
+}
+
+func (w *simWhatsApp) watch(ctx context.Context) { w.leaser.WatchWhatsApp(ctx, w) }
+
+// Reachable also stands in for the node's webhooks, and for sessions that reconnect.
+func (w *simWhatsApp) Reachable() error {
+	switch {
+	case w.node.has(noDNS):
+		w.leaser.SuspectNetwork()
+	case w.node.isWhatsAppCut():
+		w.err = context.DeadlineExceeded
+	}
+	return w.err
+}
+
+// Probe connects to WhatsApp, or times out after the 10 s of a real dial.
+func (w *simWhatsApp) Probe(ctx context.Context, _ time.Duration) error {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+
+	n := w.node
 	select { // not at a round time; see jitter
 	case <-time.After(time.Millisecond + time.Duration(n.sim.chance.of(int(20*time.Millisecond), n.name, "greet"))):
 	case <-ctx.Done():
 	}
-	if n.isWhatsAppCut() {
+	if n.isWhatsAppCut() || n.has(noDNS) {
 		<-ctx.Done()
 	}
-	return ctx.Err()
+
+	w.err = ctx.Err()
+	return w.err
 }
 
 func (n *simNode) isWhatsAppCut() bool {

@@ -209,7 +209,7 @@ func (n *simNode) boot(incarnation int) {
 		var loops sync.WaitGroup
 		for i, loop := range []func(context.Context){
 			func(ctx context.Context) { view.follow(ctx, n) }, place.Run, n.keeper.Run, n.leaser.Run, reconciler.Run, rebalancer.Run,
-			runChecks(l, health.Store, db.write), runChecks(l, health.WhatsApp, n.checkWhatsApp),
+			runChecks(l, health.Store, db.write), (&simWhatsApp{node: n, leaser: l}).watch,
 			runChecks(l, health.Disk, n.failsWith(badDisk)), runChecks(l, health.Memory, n.failsWith(noMemory)), l.WatchPeers,
 		} {
 			loops.Go(func() {

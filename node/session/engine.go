@@ -19,6 +19,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/lib/fair"
 	"session-manager/node/lib/netguard"
+	"session-manager/node/lib/tally"
 	"session-manager/node/media/convert"
 	"session-manager/node/media/spool"
 	"session-manager/node/media/transcribe"
@@ -61,6 +62,7 @@ type Config struct {
 	CacheSize        int64              // size in bytes of the cache of received files in Dir; 0 disables it
 	Converters       convert.Programs   // programs that convert outgoing files; optional
 	Transcriber      *transcribe.Client // turns voice notes into text; optional
+	Results          *tally.Tally       // counts the results of sends and file transfers; optional
 
 	// CountMessages, if not nil, is called to count sent and failed messages, with the error of a failed one. It must not block.
 	CountMessages func(ownership.Cliente, account.MessageCounts, error)
@@ -108,7 +110,7 @@ func NewEngine(cfg Config) (*Engine, error) {
 	}
 	node := &conn.Node{
 		Guard: cfg.ProxyGuard, PublicURL: cfg.PublicURL, KeepAlives: conn.NewKeepAliveSchedule(), CountMessages: cfg.CountMessages,
-		Sends: sendlimit.New(sendlimit.DefaultSlots(), cfg.MaxPendingSends),
+		Sends: sendlimit.New(sendlimit.DefaultSlots(), cfg.MaxPendingSends), Results: cfg.Results,
 	}
 	files, err := media.NewShared(node, media.Config{
 		Dir: cfg.Dir, Spool: cfg.Spool, MaxSize: cfg.MaxFileSize, CacheSize: cfg.CacheSize, Guard: cfg.FileGuard, Converters: cfg.Converters,

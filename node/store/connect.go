@@ -37,6 +37,7 @@ func connect(ctx context.Context, cfg Config) (*database.Client, error) {
 		return nil, fmt.Errorf("store %s: %w", pool.Address, err)
 	}
 	db.OnRejected = cfg.OnRejected
+	db.Results = cfg.Results
 
 	err = pool.CheckVersion(ctx)
 	if err == nil {

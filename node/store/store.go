@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 
+	"session-manager/node/lib/tally"
 	"session-manager/node/ownership"
 	"session-manager/node/store/admin"
 	"session-manager/node/store/botpauses"
@@ -41,6 +42,8 @@ type Config struct {
 	MaxConns     int // maximum connections to Postgres; 0 means 16. SQLite has one for writes and two for reads
 	// OnRejected, if set, is called for each value of an account that the database rejects.
 	OnRejected func()
+	// Results, if set, counts the results of accounts' writes.
+	Results *tally.Tally
 	// MasterKeys is the content of the key file, or nil. A store that has never been used is encrypted if it is set.
 	MasterKeys *seal.MasterKeys
 	// NeedsSecrets makes Open fail before it changes anything if the store is encrypted and MasterKeys is nil. Wrong keys always do.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"strings"
 	"time"
 )
 
@@ -14,6 +15,9 @@ const (
 	// alivePath opens a keep-alive connection. The connection lasts as long as this process, so its closing is evidence
 	// that the process has exited.
 	alivePath = "/standing"
+
+	// probeSize is the size of a jumbo frame, in bytes.
+	probeSize = 9000
 
 	// HeaderIncarnation is the response header that identifies the process.
 	HeaderIncarnation = "X-Session-Incarnation"
@@ -23,6 +27,9 @@ const (
 type Watcher struct {
 	Auth *Authenticator // nil skips the handshake
 	TLS  *tls.Config    // nil means unencrypted
+
+	// IsProbe makes the request fill a packet, as forwarded requests can. With a wrong MTU, only smaller packets arrive.
+	IsProbe bool
 }
 
 // Open returns a keep-alive connection to the given incarnation of another node. No data arrives on it; a read returns
@@ -51,6 +58,9 @@ func (w Watcher) request(ctx context.Context, conn net.Conn, to Node, incarnatio
 	deadline, _ := ctx.Deadline()
 	_ = conn.SetDeadline(deadline) // if this fails, so does the next write
 	request := "GET " + alivePath + " HTTP/1.1\r\nHost: " + to.Address + "\r\n"
+	if w.IsProbe {
+		request += "X-Padding: " + strings.Repeat("x", probeSize) + "\r\n"
+	}
 	if _, err := conn.Write([]byte(request + "\r\n")); err != nil {
 		return err
 	}

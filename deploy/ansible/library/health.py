@@ -6,6 +6,7 @@ with their logs if they aren't in time.
 
 import http.client
 import json
+import re
 import ssl
 import time
 from collections.abc import Callable
@@ -41,9 +42,11 @@ def get(port: int, path: str, identity: str = "", key: str = "") -> tuple[int, s
 
 
 class Machine:
-    def __init__(self, key: str, peers: list[str]) -> None:
+    def __init__(self, key: str, peers: list[str], homeless_before: int) -> None:
         self.key = key
         self.peers = peers  # the other nodes that must be in the cluster
+        self.homeless_before = homeless_before  # -1 if unknown
+        self.homeless = -1
         self.primary = False
         self.stranded = False
         self.owned = 0
@@ -107,6 +110,15 @@ class Machine:
         self.owned = nodes[me["name"]]["owned"]
         self.incarnation = nodes[me["name"]]["incarnation"]
 
+        has_room = any(node["state"] == "ready" for node in nodes.values())
+        self.homeless = 0 if has_room else self.count_unowned()
+        if self.homeless > self.homeless_before >= 0:
+            raise Unhealthy(f"since its restart, no node has room for {self.homeless} accounts. Add memory or nodes, or raise max-sessions")
+
+    def count_unowned(self) -> int:
+        metric = re.search(r"^session_manager_clientes_unowned (\S+)", get(3001, "/metrics", key=self.key)[1], re.MULTILINE)
+        return int(float(metric[1])) if metric else 0
+
     def wait(self, services: list[str], steady: int) -> dict[str, str]:
         """Waits until the services have been healthy, and the node has gained no account, for steady seconds. Returns their problems."""
         deadline = time.monotonic() + PATIENCE
@@ -133,14 +145,16 @@ def main() -> None:
         "wait_for": {"type": "list", "elements": "str"},
         "key": {"default": "", "no_log": True},
         "peers": {"type": "list", "elements": "str", "default": []},
+        "homeless_before": {"type": "int", "default": -1},
         "steady": {"type": "int", "default": 0},
     }
     module = AnsibleModule(arguments, supports_check_mode=True)
-    machine = Machine(module.params["key"], module.params["peers"])
+    machine = Machine(module.params["key"], module.params["peers"], module.params["homeless_before"])
 
     if module.params["wait_for"] is None:
         problems = machine.problems(list(machine.checks))
-        module.exit_json(machine={"problems": problems, "primary": machine.primary, "stranded": machine.stranded})
+        found = {"problems": problems, "primary": machine.primary, "stranded": machine.stranded, "homeless": machine.homeless}
+        module.exit_json(machine=found)
 
     for service, problem in machine.wait(module.params["wait_for"], module.params["steady"]).items():
         _, log, _ = module.run_command(["journalctl", "--unit", service, "--lines", "10", "--output", "cat"])

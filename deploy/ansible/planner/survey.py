@@ -35,6 +35,7 @@ class Survey:
     texts: dict[str, str] = field(default_factory=dict)  # the configuration files, by path
     problems: dict[str, str] = field(default_factory=dict)  # by service, including those that it doesn't run
     primary: bool = False
+    homeless: int = -1  # the accounts for which no node has room; -1 if its node isn't healthy
     stranded: bool = False  # Patroni runs, but its standby gets nothing from the primary
 
     # The machine's record. The planner of 1.2 fails on any further field.

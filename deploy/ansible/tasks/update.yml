@@ -59,6 +59,7 @@
     wait_for: "{{ me.runs }}"
     key: "{{ lookup('ansible.builtin.file', plan.secrets_dir + '/admin_key') }}"
     peers: "{{ me.peers }}"
+    homeless_before: "{{ found.homeless }}"
     steady: "{{ 10 if 'session-manager' in me.services else 0 }}"
   when: not ansible_check_mode
 

@@ -16,6 +16,11 @@ type Health struct {
 	IsJoining         bool      `json:"joining,omitempty"` // it rests until another node has reached it
 }
 
+// Fails reports whether a check has a finding.
+func (h Health) Fails(check string) bool {
+	return slices.ContainsFunc(h.Findings, func(f Finding) bool { return f.Check == check })
+}
+
 // Finding is a fault of a node. It has its own text and effect, so that nodes can show the findings of a later release.
 type Finding struct {
 	Check   string `json:"check"`
@@ -27,8 +32,9 @@ type Finding struct {
 // Port is a port of another process that a node can't reach.
 type Port struct {
 	Incarnation string `json:"incarnation"`
-	Kind        string `json:"kind"`  // peer or gossip
-	Since       int64  `json:"since"` // Unix time in seconds
+	Kind        string `json:"kind"`            // peer or gossip
+	Since       int64  `json:"since"`           // Unix time in seconds
+	Cause       string `json:"cause,omitempty"` // empty if connecting fails
 }
 
 // Lack names the failed checks for which a node hands its accounts over, such as "store and whatsapp".
@@ -62,5 +68,8 @@ func (l Lack) Checks() []string {
 // Any reports whether the node is known to lack something.
 func (l Lack) Any() bool { return l != "" && l != LacksNothing }
 
+// Has reports whether a check is among the lacks.
+func (l Lack) Has(check string) bool { return slices.Contains(l.Checks(), check) }
+
 // OfWhatsApp reports whether the node is known to lack WhatsApp.
-func (l Lack) OfWhatsApp() bool { return slices.Contains(l.Checks(), string(LacksWhatsApp)) }
+func (l Lack) OfWhatsApp() bool { return l.Has(string(LacksWhatsApp)) }

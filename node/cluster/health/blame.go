@@ -102,6 +102,9 @@ func describeLinks(links []brokenLink) string {
 	missedBy := make(map[string][]string)
 	for _, l := range links {
 		port := describePort(*l.to, l.port.Kind)
+		if l.port.Cause != "" {
+			port += ", because " + l.port.Cause
+		}
 		if missedBy[port] == nil {
 			ports = append(ports, port)
 		}

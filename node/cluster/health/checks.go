@@ -1,6 +1,9 @@
 package health
 
-import "time"
+import (
+	"errors"
+	"time"
+)
 
 // Check names something that a node needs. The names appear in etcd, /cluster and a metric.
 type Check string
@@ -15,10 +18,14 @@ const (
 	GoMemLimit Check = "gomemlimit" // the same against GOMEMLIMIT
 	Crashes    Check = "crashes"    // the number of processes in a row that didn't shut down; Decide derives it
 	Files      Check = "files"      // the same write as for Disk, if tenants' files have taken the space
+	Failing    Check = "failing"    // the results of the node's work; see package tally
 	Overload   Check = "overload"   // the wait that new sends must expect
 	Clock      Check = "clock"      // the node's clock against the database's
 	Flags      Check = "flags"      // the policy flags of all nodes; Decide derives it
 )
+
+// ErrTolerable marks the failure of a check as mild: the node still takes accounts that no other node would.
+var ErrTolerable = errors.New("it has room only for accounts that no other node can take")
 
 // Effect is what a node does while a check fails.
 type Effect string
@@ -45,7 +52,7 @@ type rule struct {
 // rules is the table of checks. The order of the first two rows is that of etcd.Member.Lacks in earlier releases.
 var rules = []rule{
 	{check: Store, effect: Leave, patience: lostAfter,
-		problem: "no connection to the database", advice: "Check that the database is running, and the node's network, firewall and DNS"},
+		problem: "no connection to the database", advice: "Check that the database is running and accepts writes, and the node's network, firewall and DNS"},
 	{check: WhatsApp, effect: Leave, patience: lostAfter,
 		problem: "no connection to WhatsApp", advice: "Check its network, firewall, DNS and --proxy"},
 	{check: Peers, effect: Leave, patience: PeerProbeInterval, // by then all nodes have published their side
@@ -62,6 +69,8 @@ var rules = []rule{
 
 	{check: Files, effect: Report, patience: lostAfter,
 		problem: "no disk space for more files", advice: "Enlarge the disk, or lower --media-space and --media-cache"},
+	{check: Failing, effect: Report,
+		problem: "work is failing", advice: "Look for that error in its log. If only this node has it, drain the node until it is repaired"},
 	{check: Overload, effect: Report,
 		problem: "overloaded", advice: "Send bulk messages through the outbox, or add CPUs or nodes; check the database's load too"},
 	{check: Clock, effect: Report,

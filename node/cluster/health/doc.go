@@ -9,7 +9,8 @@
 //   - A failure counts only once it has lasted (evidence.go).
 //   - A node leaves only if it is worse off than most others. A general outage moves nothing (leave.go).
 //   - Of two nodes that can't reach each other, only one yields (peers.go).
-//   - Only a node's own checks are evidence, never the failures of an account. Otherwise one tenant could take out node after node.
+//   - Only a node's own probes make it leave. Failed work starts a probe, or is reported. Otherwise one tenant could take out node after
+//     node.
 //
 // The transcripts in node/cluster/testdata show the faults second by second.
 package health

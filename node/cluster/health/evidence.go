@@ -8,6 +8,10 @@ const (
 	lostAfter   = 15 * time.Second
 	minFailures = 3
 
+	// A check that fails again within minStable of a fault must then pass for flapRecovery. Otherwise a few good seconds in each minute
+	// would keep a node from ever leaving.
+	flapRecovery = 30 * time.Second
+
 	// minStable is how long a node must be free of a fault that has cost it its accounts, before it takes accounts again. It doubles with
 	// each relapse, up to maxStable, and is reset after relapseWindow without one.
 	minStable     = time.Minute
@@ -23,10 +27,11 @@ type evidence struct {
 	passingSince time.Time // first success after the last failure
 	err          error     // error of the last failure
 
-	isFaulty  bool
-	since     time.Time     // start of the fault
-	stableFor time.Duration // how long the check must pass if this fault has moved accounts
-	endedAt   time.Time     // end of the last fault
+	isFaulty   bool
+	isFlapping bool          // the fault has closely followed the previous one
+	since      time.Time     // start of the fault
+	stableFor  time.Duration // how long the check must pass if this fault has moved accounts
+	endedAt    time.Time     // end of the last fault
 
 	cause   string // text of err at causeAt
 	causeAt time.Time
@@ -71,6 +76,7 @@ func (e *evidence) evaluate(now time.Time, patience, recovery time.Duration) {
 
 func (e *evidence) begin(now time.Time) {
 	e.isFaulty = true
+	e.isFlapping = e.failingSince.Sub(e.endedAt) < minStable
 	e.since = e.failingSince
 	e.causeAt = time.Time{}
 

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"errors"
 	"slices"
 	"time"
 
@@ -18,6 +19,7 @@ type fault struct {
 // fault returns the current fault, which ends when the check has passed for recovery.
 func (e *evidence) fault(r rule, recovery time.Duration) fault {
 	f := fault{rule: r, since: e.since, cause: e.cause}
+	f.isMild = f.isMild || errors.Is(e.err, ErrTolerable)
 	if e.failures == 0 {
 		f.cause = "" // it no longer holds
 		f.until = e.passingSince.Add(recovery)
@@ -38,6 +40,8 @@ func (f fault) finding(applies bool) etcd.Finding {
 	}
 
 	switch {
+	case !f.until.IsZero() && !applies:
+		message += ". The check passes again, but has failed repeatedly. " + f.advice
 	case !f.until.IsZero():
 		message += ". The check passes again; if that lasts, the node accepts accounts at " + formatTime(f.until)
 	case f.effect == Leave && applies:

@@ -72,6 +72,11 @@ func (c *cluster) step(n *node) {
 		n.state.Record(check, c.now, c.now, c.result(n.Name+":"+string(check)))
 	}
 
+	n.state.Record(health.WhatsApp, c.now, c.now, c.result(n.Name+":whatsapp"))
+	if c.result(n.Name+":tight") != nil {
+		n.state.Record(health.Memory, c.now, c.now, health.ErrTolerable)
+	}
+
 	facts := health.Facts{Self: n.Member, IsVouchedFor: c.result(n.Name+":etcd") == nil}
 	for _, other := range c.nodes {
 		if other == n {
@@ -161,6 +166,13 @@ func TestRule8LastingFaultsReachAStableVerdict(t *testing.T) {
 		"disk filled by tenants":    {"a:files", "ready:files ready"},
 		"other findings don't lack": {"a:store b:clock", "cutoff:store ready:clock"},
 
+		"two different faults": {"a:whatsapp b:store", "cutoff:whatsapp cutoff:store ready"},
+		"no healthy node":      {"a:whatsapp b:store", "ready:whatsapp ready:store"},
+		"the same fault twice": {"a:store b:store", "ready:store ready:store ready"},
+		"overlapping faults":   {"a:store a:whatsapp b:store", "ready:store:whatsapp ready:store ready"},
+
+		"tight machine":         {"a:tight", "full:memory ready"},
+		"all machines tight":    {"a:tight b:tight c:memory", "ready:memory ready:memory full:memory"},
 		"no memory":             {"a:memory b:memory", "full:memory full:memory"},
 		"GOMEMLIMIT":            {"a:gomemlimit", "full:gomemlimit ready"},
 		"GOMEMLIMIT everywhere": {"a:gomemlimit b:gomemlimit", "ready:gomemlimit ready:gomemlimit"},
@@ -183,6 +195,48 @@ func TestShortFailuresOfALinkDoNotCount(t *testing.T) {
 		c.want(t, "ready ready ready")
 		c.run(time.Second, "")
 	}
+}
+
+func TestDatabaseThatComesAndGoes(t *testing.T) {
+	for faults, want := range map[string]string{
+		"a:store":                 "cutoff:store ready ready",
+		"a:store b:store c:store": "ready:store ready:store ready:store",
+	} {
+		c := newCluster(3)
+		for range 3 {
+			c.run(25*time.Second, faults)
+			c.run(5*time.Second, "")
+		}
+		c.want(t, want)
+
+		c.run(2*time.Minute, "")
+		c.want(t, "ready ready ready")
+	}
+}
+
+func TestNodeThatHasRecoveredFromTwoOutagesStays(t *testing.T) {
+	c := newCluster(3)
+	for range 2 {
+		c.run(5*time.Second, "")
+		c.run(25*time.Second, "a:store")
+	}
+
+	c.run(29*time.Second, "")
+	c.want(t, "ready:store ready ready")
+	c.run(2*time.Second, "")
+	c.want(t, "ready ready ready")
+}
+
+func TestOneFailedProbeCountsOnlyWhileAnotherNodeIsAboutToLeave(t *testing.T) {
+	const all = "a:whatsapp b:whatsapp c:whatsapp"
+	c := newCluster(3)
+	c.run(40*time.Second, "a:whatsapp") // the others' first probes still hang
+	c.run(10*time.Second, all)
+	c.want(t, "ready:whatsapp ready:whatsapp ready:whatsapp")
+
+	c.run(time.Minute, "a:whatsapp")
+	c.run(10*time.Second, all)
+	c.want(t, "cutoff:whatsapp ready ready")
 }
 
 func TestBriefReturnsToGossipDoNotSaveANode(t *testing.T) {

@@ -30,7 +30,10 @@ func lacksOf(faults []fault) (lacks etcd.Lack, since int64) {
 
 // decideCutOff updates s.isCutOff, and returns the nodes that can take this node's accounts. While etcd doesn't vouch for the node, it
 // doesn't become cut off: its view of the others is stale, and no account could move.
-func (s *State) decideCutOff(now time.Time, lacks etcd.Lack, f Facts) (targets []string) {
+func (s *State) decideCutOff(now time.Time, faults []fault, f Facts) (targets []string) {
+	lacks, _ := lacksOf(faults)
+	failsNow := slices.ContainsFunc(faults, func(f fault) bool { return f.effect == Leave && f.until.IsZero() })
+
 	isAlone, targets := compare(lacks, f.Others)
 	if !isSevere(lacks) && len(targets) == 0 {
 		isAlone = false
@@ -44,16 +47,17 @@ func (s *State) decideCutOff(now time.Time, lacks etcd.Lack, f Facts) (targets [
 		s.aloneSince = time.Time{} // a node that is cut off stays so
 	case s.aloneSince.IsZero():
 		s.aloneSince = now
-	case now.Sub(s.aloneSince) >= cutOffAfter:
+	case now.Sub(s.aloneSince) >= cutOffAfter && failsNow:
 		s.isCutOff = true
 	}
 	return targets
 }
 
-// compare reports whether at least half of all nodes are better off than one with the given lacks. If so, it returns those that can take
-// its accounts, which may be none while all are full.
+// compare reports whether at least half of all nodes are better off than one with the given lacks, or at least have other
+// faults. If so, it returns those that can take its accounts, which may be none while all are full.
 func compare(lacks etcd.Lack, others []etcd.Member) (isAlone bool, targets []string) {
 	better := 0
+	unrelated := 0
 	all := 1 // this node
 	for _, m := range others {
 		if m.State == etcd.StateDraining {
@@ -61,15 +65,18 @@ func compare(lacks etcd.Lack, others []etcd.Member) (isAlone bool, targets []str
 		}
 
 		all++
-		if m.Lacks == etcd.LacksNothing || m.Lacks.Any() && isSevere(lacks) && !isSevere(m.Lacks) {
+		switch {
+		case m.Lacks == etcd.LacksNothing, m.Lacks.Any() && isSevere(lacks) && !isSevere(m.Lacks):
 			better++
 			if m.State == etcd.StateReady {
 				targets = append(targets, m.Name)
 			}
+		case m.Lacks.Any() && !slices.ContainsFunc(m.Lacks.Checks(), lacks.Has):
+			unrelated++
 		}
 	}
 
-	if 2*better < all {
+	if better == 0 || 2*(better+unrelated) < all {
 		return false, nil
 	}
 	return true, targets

@@ -19,6 +19,17 @@ const (
 	gossipPort = "gossip"
 )
 
+// LinkError says why a connection that another node has accepted is of no use. Findings quote it.
+type LinkError string
+
+func (e LinkError) Error() string { return string(e) }
+
+// The causes that are no firewall or wrong address.
+const (
+	ErrCertificate LinkError = "a peer certificate has expired or isn't trusted"
+	ErrSilent      LinkError = "it accepts connections but doesn't respond, as with a wrong MTU"
+)
+
 var errNotInGossip = errors.New("not alive in gossip")
 
 // link is the way from this node to one port of another process.
@@ -57,7 +68,8 @@ func (s *State) unreached(now time.Time, f Facts) (ports []etcd.Port) {
 		for _, port := range []string{peerPort, gossipPort} {
 			e := s.link(m.Incarnation, port)
 			if e.evaluate(now, lostAfter, lostAfter); e.isFaulty {
-				ports = append(ports, etcd.Port{Incarnation: m.Incarnation, Kind: port, Since: e.since.Unix()})
+				cause, _ := errors.AsType[LinkError](e.err)
+				ports = append(ports, etcd.Port{Incarnation: m.Incarnation, Kind: port, Since: e.since.Unix(), Cause: string(cause)})
 			}
 		}
 	}

@@ -70,10 +70,10 @@ func (s *State) Decide(now time.Time, f Facts) Verdict {
 	s.Record(Crashes, now, now, checkCrashes(s.cfg.Crashes, s.started, now))
 	s.Record(Flags, now, now, checkFlags(f.Self, f.Others))
 
-	faults := s.faults(now)
+	faults := s.faults(now, f.Others)
 	v := Verdict{Health: etcd.Health{PublishesFindings: true, Unreached: f.Self.Unreached, IsJoining: f.Self.IsJoining}}
 	v.Lacks, v.LacksSince = lacksOf(faults)
-	v.Targets = s.decideCutOff(now, v.Lacks, f)
+	v.Targets = s.decideCutOff(now, faults, f)
 	v.IsCutOff = s.isCutOff
 	v.IsResting = v.IsJoining
 
@@ -92,16 +92,24 @@ func (s *State) Decide(now time.Time, f Facts) Verdict {
 }
 
 // faults returns the checks that count as failed, in the order of the table.
-func (s *State) faults(now time.Time) (faults []fault) {
+func (s *State) faults(now time.Time, others []etcd.Member) (faults []fault) {
 	for _, r := range rules {
 		e := s.evidence[r.check]
 		if slices.Contains(s.cfg.ReportOnly, r.check) {
 			r.effect = Report
 		}
 
+		// Three probes that hang would take longer than cutOffAfter, so one is enough to tell another node that it isn't alone.
+		if r.check == WhatsApp && slices.ContainsFunc(others, mayLeaveOverWhatsApp) {
+			r.patience = 0
+		}
+
 		var recovery time.Duration
-		if r.effect == Leave && s.isCutOff {
+		switch {
+		case r.effect == Leave && s.isCutOff:
 			recovery = e.stableFor
+		case r.effect == Leave && e.isFlapping && r.check != Peers: // each link has its own recovery
+			recovery = flapRecovery
 		}
 
 		if e.evaluate(now, r.patience, recovery); e.isFaulty {
@@ -109,6 +117,10 @@ func (s *State) faults(now time.Time) (faults []fault) {
 		}
 	}
 	return faults
+}
+
+func mayLeaveOverWhatsApp(m etcd.Member) bool {
+	return m.Lacks.OfWhatsApp() && m.State != etcd.StateCutOff
 }
 
 // applies reports whether a fault has its effect now.

@@ -12,3 +12,12 @@ const (
 	// CheckTimeout limits one check. A Postgres primary that has lost its synchronous standby never completes a write.
 	CheckTimeout = 3 * time.Second
 )
+
+// CheckPause returns the time until the next check. It stays short for a while after a failure, so that all nodes get the same picture of
+// a database that comes and goes.
+func CheckPause(lastFailure time.Time) time.Duration {
+	if time.Since(lastFailure) < 3*CheckInterval {
+		return CheckRetryInterval
+	}
+	return CheckInterval
+}

@@ -50,6 +50,8 @@ type Config struct {
 	Gossip    Gossip
 	Dial      func(ctx context.Context, m etcd.Member) (net.Conn, error) // opens an authenticated connection to another process
 	Contacted <-chan struct{}                                            // closed when another node has connected to this process
+
+	LastUnanswered func(address string) time.Time // when a request to a peer address last got no response; may be nil
 }
 
 // New returns a Leaser. It has no lease until Run is called.

@@ -52,6 +52,7 @@ type Leaser struct {
 	unrevoked   []int64 // old leases that still have to be revoked, because etcd didn't respond
 
 	held      atomic.Pointer[ownership.Lease]
+	isSuspect atomic.Bool    // see SuspectNetwork
 	responded notify.Change  // signaled when etcd has renewed or ended the lease
 	verify    chan struct{}  // capacity 1: signals that etcd may have ended the lease
 	writing   chan struct{}  // capacity 1: held while the record is written, so that an older one can't land last

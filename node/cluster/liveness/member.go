@@ -257,8 +257,9 @@ func (l *Leaser) state() string {
 	return etcd.StateReady
 }
 
-// Unusable reports whether this node should get no requests, because only an operator can help: etcd has lost the cluster's data, or
-// this node doesn't reach the others.
+// Unusable reports whether this node should get no requests, because only an operator can help: etcd has lost the cluster's data, this
+// node doesn't reach the others, or a clone of its machine has taken its name.
 func Unusable(barred error) bool {
-	return errors.Is(barred, ownership.ErrWiped) || errors.Is(barred, ownership.ErrOtherStore) || errors.Is(barred, ErrPeerTLS)
+	return errors.Is(barred, ownership.ErrWiped) || errors.Is(barred, ownership.ErrOtherStore) || errors.Is(barred, ErrPeerTLS) ||
+		errors.Is(barred, etcd.ErrNameTaken)
 }

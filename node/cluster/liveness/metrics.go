@@ -43,7 +43,7 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 func (m *Metrics) setVerdict(v health.Verdict) {
 	set := func(gauge *prometheus.GaugeVec, check health.Check, applies bool) {
 		value := 0.0
-		if applies && hasFinding(v, string(check)) {
+		if applies && v.Fails(string(check)) {
 			value = 1
 		}
 		gauge.WithLabelValues(string(check)).Set(value)

@@ -9,6 +9,7 @@ import (
 
 	"session-manager/node/cluster/etcd"
 	"session-manager/node/cluster/health"
+	"session-manager/node/lib/certificate"
 )
 
 // WatchPeers collects the evidence on whether this node and the others reach each other, until ctx ends.
@@ -48,7 +49,7 @@ func (l *Leaser) wasContacted() bool {
 // probePeers periodically connects to all other nodes. The connections of rule 9 can't replace that: they are idle, and a new firewall rule
 // often spares them.
 func (l *Leaser) probePeers(ctx context.Context) {
-	var identified map[string]bool // the incarnations that have responded at their addresses
+	var known map[string]peerState // by incarnation
 	for {
 		select {
 		case <-ctx.Done():
@@ -57,33 +58,52 @@ func (l *Leaser) probePeers(ctx context.Context) {
 		}
 
 		others := l.others()
-		passed := make([]bool, len(others))
+		states := make([]peerState, len(others))
 		var probes sync.WaitGroup
 		for i, m := range others {
-			probes.Go(func() { passed[i] = l.probePeer(ctx, m, identified[m.Incarnation]) })
+			probes.Go(func() { states[i] = l.probePeer(ctx, m, known[m.Incarnation]) })
 		}
 		probes.Wait()
 
-		next := make(map[string]bool)
+		known = make(map[string]peerState)
 		for i, m := range others {
-			next[m.Incarnation] = passed[i] || identified[m.Incarnation]
+			known[m.Incarnation] = states[i]
 		}
-		identified = next
 	}
 }
 
-// probePeer connects to another node, and records and reports whether that worked. Once the process has been identified at its address,
-// it's enough that its kernel accepts the connection. A busy process, or one at its limit of connections, isn't unreachable.
-func (l *Leaser) probePeer(ctx context.Context, m etcd.Member, isIdentified bool) bool {
+// peerState is what the earlier probes have shown about another process.
+type peerState uint8
+
+const (
+	unidentified peerState = iota // it has never responded at its address
+	identified
+	silent // neither probes nor requests got a response; requests cease once its accounts have moved
+)
+
+// unansweredMemory is how long a request without a response confirms the probes' timeouts.
+const unansweredMemory = 30 * time.Second
+
+// probePeer connects to another node, and records whether that worked. A process that has been identified at its address may be slow to
+// respond, or at its limit of connections, without being unreachable.
+func (l *Leaser) probePeer(ctx context.Context, m etcd.Member, state peerState) peerState {
 	start := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, CheckTimeout)
 	defer cancel()
 
 	conn, err := l.Dial(ctx, m)
-	if err == nil {
+	failure, _ := errors.AsType[*net.OpError](err)
+	switch {
+	case err == nil:
 		_ = conn.Close() // nothing was sent that could be lost
-	}
-	if failure, ok := errors.AsType[*net.OpError](err); isIdentified && (!ok || failure.Op != "dial") {
+		state = identified
+	case certificate.IsRejection(err):
+		err = health.ErrCertificate
+	case state == unidentified, failure != nil && failure.Op == "dial":
+	case isTimeout(err) && !l.eitherIsOverloaded(m) && (state == silent || l.missesResponses(m)):
+		err = health.ErrSilent
+		state = silent
+	default:
 		err = nil
 	}
 
@@ -91,5 +111,18 @@ func (l *Leaser) probePeer(ctx context.Context, m etcd.Member, isIdentified bool
 	defer l.mu.Unlock()
 
 	l.health.RecordPeer(m.Incarnation, start, time.Now(), err)
-	return err == nil
+	return state
+}
+
+func isTimeout(err error) bool {
+	failure, ok := errors.AsType[net.Error](err)
+	return ok && failure.Timeout()
+}
+
+func (l *Leaser) eitherIsOverloaded(m etcd.Member) bool {
+	return m.Fails(string(health.Overload)) || l.Verdict().Fails(string(health.Overload))
+}
+
+func (l *Leaser) missesResponses(m etcd.Member) bool {
+	return l.LastUnanswered != nil && time.Since(l.LastUnanswered(m.Address)) < unansweredMemory
 }

@@ -69,13 +69,13 @@ func (l *Leaser) logVerdict(before, after health.Verdict) {
 		if health.Effect(f.Effect) == health.Leave {
 			level = slog.LevelError
 		}
-		if !hasFinding(before, f.Check) {
+		if !before.Fails(f.Check) {
 			l.Log.Log(context.Background(), level, "health check fails", "check", f.Check, "finding", f.Message)
 		}
 	}
 
 	for _, f := range before.Findings {
-		if !hasFinding(after, f.Check) {
+		if !after.Fails(f.Check) {
 			l.Log.Info("health check passes again", "check", f.Check)
 		}
 	}
@@ -87,8 +87,4 @@ func (l *Leaser) logVerdict(before, after health.Verdict) {
 	case before.IsCutOff && !after.IsCutOff && after.Lacks.Any():
 		l.Log.Warn("other nodes are affected too; keeping accounts", "lacks", after.Lacks)
 	}
-}
-
-func hasFinding(v health.Verdict, check string) bool {
-	return slices.ContainsFunc(v.Findings, func(f etcd.Finding) bool { return f.Check == check })
 }

@@ -4,7 +4,9 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"log/slog"
+	"net"
 	"sync/atomic"
 	"time"
 )
@@ -106,4 +108,11 @@ func (c *Certificate) GetClientCertificate(*tls.CertificateRequestInfo) (*tls.Ce
 // verify returns a function that checks the peer's certificate against the current CAs.
 func (c *Certificate) verify(usage x509.ExtKeyUsage) func(tls.ConnectionState) error {
 	return func(s tls.ConnectionState) error { return c.current.Load().check(s.PeerCertificates, usage) }
+}
+
+// IsRejection reports whether a connection with mutual TLS has failed because either side rejected the other's certificate.
+func IsRejection(err error) bool {
+	failure, ok := errors.AsType[*net.OpError](err)
+	isAlert := ok && failure.Op == "remote error" // nodes send no other alerts
+	return isAlert || errors.As(err, new(x509.CertificateInvalidError)) || errors.As(err, new(x509.UnknownAuthorityError))
 }

@@ -12,12 +12,20 @@ import (
 	"net/http"
 	"regexp"
 	"strings"
+	"time"
 
 	"session-manager/node/account"
 )
 
 // maxResponseSize is in bytes. An hour of speech has about 60 KB of text.
 const maxResponseSize = 1 << 20
+
+// transport pings a silent HTTP/2 connection, because all requests would otherwise keep timing out on a dead one.
+var transport = func() *http.Transport {
+	t := http.DefaultTransport.(*http.Transport).Clone()
+	t.HTTP2 = &http.HTTP2Config{SendPingTimeout: 10 * time.Second}
+	return t
+}()
 
 // post asks the provider. Its errors omit the URL and the provider's message, either of which can contain the key.
 func (c *Client) post(ctx context.Context, audio io.Reader, language string) (string, error) {
@@ -26,7 +34,7 @@ func (c *Client) post(ctx context.Context, audio io.Reader, language string) (st
 		return "", err
 	}
 
-	resp, err := http.DefaultTransport.RoundTrip(req) // follows no redirect, so the audio goes only where the operator has said
+	resp, err := transport.RoundTrip(req) // follows no redirect, so the audio goes only where the operator has said
 	if err != nil {
 		return "", err
 	}

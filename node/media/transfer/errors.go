@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -49,4 +50,10 @@ func requestError(host string, err error) error {
 func isUnauthorized(err error) bool {
 	u := (*Unavailable)(nil)
 	return errors.As(err, &u) && (u.Status == http.StatusUnauthorized || u.Status == http.StatusForbidden)
+}
+
+// IsOutage reports whether a transfer has failed because the hosts were unreachable, stalled or broken, whatever the file.
+func IsOutage(err error) bool {
+	u, ok := errors.AsType[*Unavailable](err)
+	return ok && (u.Status == 0 || u.Status >= 500 || errors.Is(err, errStalled)) && !errors.Is(err, context.Canceled)
 }

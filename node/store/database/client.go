@@ -12,6 +12,7 @@ import (
 	"go.mau.fi/util/dbutil"
 	"golang.org/x/time/rate"
 
+	"session-manager/node/lib/tally"
 	"session-manager/node/ownership"
 )
 
@@ -27,6 +28,7 @@ type Client struct {
 	Logger     *slog.Logger
 	Timeout    time.Duration // time limit of one write, or of one read by an owner
 	OnRejected func()        // if set, called for each value of an account that the database rejects
+	Results    *tally.Tally  // may be nil
 	Breaker    Breaker
 
 	failureLog   rate.Sometimes // limits log lines about failed statements

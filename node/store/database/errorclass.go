@@ -50,6 +50,12 @@ func Classify(err error) ErrorClass {
 	return Unexpected
 }
 
+// IsOwnFault reports whether the database has caused an error, and not a value or the code within a transaction.
+func IsOwnFault(err error) bool {
+	isFromServer := errors.As(err, new(*pgconn.PgError)) || errors.As(err, new(*sqlite.Error))
+	return Classify(err) == Unavailable || isFromServer && Classify(err) != BadValue
+}
+
 // classifyPostgres classifies a SQLSTATE (https://www.postgresql.org/docs/current/errcodes-appendix.html).
 func classifyPostgres(code string) ErrorClass {
 	if len(code) != 5 {

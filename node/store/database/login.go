@@ -21,8 +21,8 @@ import (
 // ErrLogin means that the database rejects the login.
 var ErrLogin = errors.New("the database rejected the login")
 
-// isLoginError reports whether the database rejected the login: SQLSTATE class 28.
-func isLoginError(err error) bool { return IsCode(err, "28000") || IsCode(err, "28P01") }
+// IsLoginError reports whether the database rejected the login: SQLSTATE class 28.
+func IsLoginError(err error) bool { return IsCode(err, "28000") || IsCode(err, "28P01") }
 
 // setPassword sets the password for a new connection from its source: PasswordFile, or whatever the URL and libpq's
 // environment name (a passfile, a service file). The password may have changed since the process started.

@@ -218,7 +218,7 @@ func Explain(err error) error {
 		return fmt.Errorf("%w: the connection pooler must admit --store-connections + 5 clients per node: "+
 			"raise its pool size and client limit, or lower --store-connections", err)
 	}
-	if isLoginError(err) {
+	if IsLoginError(err) {
 		return fmt.Errorf("%w: %w: check the password (in --store or --store-password-file), and that the role is allowed to log in",
 			ErrLogin, err)
 	}

@@ -12,6 +12,7 @@ import (
 	"go.mau.fi/whatsmeow/store/sqlstore"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/tally"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
 	"session-manager/node/store/seal"
@@ -177,6 +178,8 @@ func (g *Guard) ExecRaw(ctx context.Context, statement string, args ...any) (int
 	defer g.EndWrite()
 	token, release := g.PinToken(ctx)
 	defer release()
+
+	caller := ctx
 	limit, trial := g.DB.Breaker.Begin(g.DB.Timeout)
 	if try := g.currentAttempt(ctx); try != nil && try.isJob {
 		// The job holds SQLite's write lock, so its small statements wait for nothing. A cancelable context costs each a goroutine.
@@ -189,11 +192,19 @@ func (g *Guard) ExecRaw(ctx context.Context, statement string, args ...any) (int
 	result, err := g.DB.Exec(database.Typed(ctx), statement,
 		append([]any{int64(g.Hold.Cliente()), token.Generation, token.Revision}, args...)...)
 	g.DB.Breaker.End(err, trial)
+	g.countResult(caller, err)
 	if err != nil {
 		return 0, err
 	}
 	g.recordWrite(ctx, args)
 	return result.RowsAffected()
+}
+
+// countResult counts a write, unless it is part of a transaction or its caller has given up.
+func (g *Guard) countResult(caller context.Context, err error) {
+	if !g.InTransaction(caller) && (err == nil || caller.Err() == nil && database.IsOwnFault(err)) {
+		g.DB.Results.Record(tally.Writes, int64(g.Hold.Cliente()), err)
+	}
 }
 
 // recordWrite passes the arguments of a statement to OnWrite, or keeps them for reportWrites if ctx belongs to a transaction.

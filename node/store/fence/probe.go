@@ -16,6 +16,18 @@ import (
 //go:embed statements/fenced/try_write.sql
 var tryWriteSQL string
 
+// tryLocksSQL takes the locks that sending and receiving need on Postgres, which an administrator's CREATE INDEX or VACUUM FULL blocks.
+// Its timeout precedes that of a health check, so that the error can name the table.
+const tryLocksSQL = `DO $$ DECLARE name text; BEGIN
+	SET LOCAL lock_timeout = '2s';
+	FOREACH name IN ARRAY '{events, messages, sends, outbox_items, whatsmeow_event_buffer, whatsmeow_message_secrets,
+		whatsmeow_retry_buffer, whatsmeow_sender_keys, whatsmeow_sessions}'::text[] LOOP
+		EXECUTE format('LOCK TABLE %I IN ROW EXCLUSIVE MODE', name);
+	END LOOP;
+EXCEPTION WHEN lock_not_available THEN
+	RAISE lock_not_available USING MESSAGE = format('another connection has locked the table %s; see pg_stat_activity', name);
+END $$`
+
 const (
 	// probeSize is the number of bytes that a probe writes. It exceeds a message with its ratchets, so that a full
 	// database rejects it.
@@ -75,7 +87,7 @@ func (g *Guard) CheckWritable(ctx context.Context) error {
 }
 
 // CheckSpace returns nil if the database has room for a new row of probeSize bytes. A smaller write proves little: updates in
-// place and small rows succeed long after a full database rejects messages.
+// place and small rows succeed long after a full database rejects messages. It also fails while messages' tables are locked.
 func (p *Probe) CheckSpace(ctx context.Context) error {
 	select {
 	case p.lock <- struct{}{}:
@@ -106,6 +118,9 @@ func (p *Probe) putProbe(ctx context.Context) error {
 		ON CONFLICT (incarnation) DO UPDATE SET payload = excluded.payload`, p.db.Process.Incarnation, payload)
 	if err == nil {
 		_, err = p.db.Exec(ctx, "DELETE FROM probes WHERE incarnation = $1", p.db.Process.Incarnation)
+	}
+	if err == nil && p.db.Kind() == "postgres" {
+		_, err = p.db.Exec(ctx, tryLocksSQL)
 	}
 	return p.db.WrapError(err)
 }

@@ -29,7 +29,7 @@ func (g *Guard) runJob(ctx context.Context, j *database.Job) error {
 	if err := g.Check(); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, g.DB.Timeout)
+	limited, cancel := context.WithTimeout(ctx, g.DB.Timeout)
 	defer cancel()
 	g.BeginWrite()
 	_, release := g.Hold.PinToken()
@@ -45,7 +45,10 @@ func (g *Guard) runJob(ctx context.Context, j *database.Job) error {
 		release()
 		g.EndWrite()
 	}
-	return g.DB.RunJob(ctx, j)
+
+	err := g.DB.RunJob(limited, j)
+	g.countResult(ctx, err)
+	return err
 }
 
 // Transact runs fn in a transaction that commits only if the fence holds our token. Inside another transaction of this
@@ -70,16 +73,17 @@ func (g *Guard) TransactRaw(ctx context.Context, fn func(ctx context.Context) er
 	defer g.EndWrite()
 	token, release := g.PinToken(ctx)
 	defer release()
-	ctx, cancel := context.WithTimeout(ctx, g.DB.Timeout)
+	limited, cancel := context.WithTimeout(ctx, g.DB.Timeout)
 	defer cancel()
 	for n := 1; ; n++ {
 		try := new(attempt)
-		err := g.runAttempt(ctx, token, try, fn)
+		err := g.runAttempt(limited, token, try, fn)
 		g.reportWrites(try)
 		if errors.Is(err, pgx.ErrTxCommitRollback) && try.firstErr != nil {
 			err = try.firstErr // fn continued after this error, so the commit failed
 		}
-		if !try.conflict && !database.IsConflict(err) || !database.WaitBeforeRetry(ctx, n) {
+		if !try.conflict && !database.IsConflict(err) || !database.WaitBeforeRetry(limited, n) {
+			g.countResult(ctx, err)
 			return err
 		}
 	}

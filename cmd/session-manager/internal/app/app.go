@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -23,6 +24,7 @@ import (
 	"session-manager/node/events/search"
 	"session-manager/node/events/webhook"
 	"session-manager/node/lib/notify"
+	"session-manager/node/lib/tally"
 	"session-manager/node/media/spool"
 	"session-manager/node/outbox"
 	"session-manager/node/ownership"
@@ -46,9 +48,11 @@ type app struct {
 	reason     *liveness.Reason
 	changed    *notify.Change // signaled when routes may have changed
 	disconnect func(peer string)
-	contacted  <-chan struct{} // closed when another node has reached the peer port
-	crashes    int             // earlier processes in a row that didn't shut down
-	fail       func(error)     // drains the node, and makes Run return the error
+	results    *tally.Tally
+	unanswered func(peer string) time.Time // when a forward last got no response
+	contacted  <-chan struct{}             // closed when another node has reached the peer port
+	crashes    int                         // earlier processes in a row that didn't shut down
+	fail       func(error)                 // drains the node, and makes Run return the error
 	peerAuth   *peer.Authenticator
 	secrets    peer.Secrets
 	apiKeys    *keys.File // nil if the public port requires no key
@@ -143,6 +147,7 @@ func (a *app) startLoops() {
 
 		// The health checks.
 		a.health.Run, a.monitorWhatsApp, a.monitorDisk, a.monitorClock, a.monitorOverload, a.leaser.WatchPeers, a.newMemoryMonitor().Run,
+		a.monitorResults,
 	} {
 		a.loops.Go(func() { loop(ctx) })
 	}

@@ -54,7 +54,7 @@ func (a *app) join(ctx context.Context) (err error) {
 		PublicURL: o.PublicURL, FileGuard: o.addressGuard(o.Media.AllowPrivate), Dir: o.Media.Dir, Spool: a.spool, MaxFileSize: o.Media.MaxSize,
 		CacheSize: o.Media.Cache, Converters: o.Media.Converters, Transcriber: transcribe.New(o.Media.Transcribe, a.store.Traffic, o.Log),
 		Timing: o.Timing, Log: o.Log, Registerer: a.registry, WebVersion: o.WebVersion, LoginRate: o.StartRate,
-		Versions: a.store.WebVersions, CountMessages: a.countMessages, Node: o.nameInFailures(),
+		Versions: a.store.WebVersions, CountMessages: a.countMessages, Node: o.nameInFailures(), Results: a.results,
 	})
 	return err
 }
@@ -80,13 +80,8 @@ func (a *app) buildUsage() {
 // when another node's accounts may be taken over.
 func (a *app) buildOwnership(public, peerAddress string) {
 	o := a.opts
-	peerTLS := o.peerClientTLS()
-	dial := func(ctx context.Context, m etcd.Member) (net.Conn, error) {
-		return peer.Watcher{Auth: a.peerAuth, TLS: peerTLS}.Open(ctx, peer.Node{Name: m.Name, Address: m.Address}, m.Incarnation)
-	}
-
 	a.detector = &takeover.Detector{
-		Node: o.Name, Incarnation: a.process.Incarnation, Timing: o.Timing, Records: a.view, Dial: dial,
+		Node: o.Name, Incarnation: a.process.Incarnation, Timing: o.Timing, Records: a.view, Dial: a.peerDialer(false),
 		RevokePeerLease: a.etcd.RevokePeerLease, Log: o.Log,
 	}
 	if pool := a.store.DB.Pool; pool.Kind == "postgres" {
@@ -118,8 +113,16 @@ func (a *app) buildOwnership(public, peerAddress string) {
 		PeerCAs: o.peerCAs,
 		Bind:    a.binding.Bind, WasMine: a.data.WasMine, Members: a.view.Members, Exit: func() { o.Exit(ExitStuck) },
 		Reason: a.reason, Metrics: a.leaseMetrics, Log: o.Log,
-		Health: a.healthConfig(), Gossip: a.gossip, Dial: dial, Contacted: a.contacted,
+		Health: a.healthConfig(), Gossip: a.gossip, Dial: a.peerDialer(true), Contacted: a.contacted, LastUnanswered: a.unanswered,
 	})
+}
+
+// peerDialer returns a function that connects to another node's process.
+func (a *app) peerDialer(isProbe bool) func(context.Context, etcd.Member) (net.Conn, error) {
+	watcher := peer.Watcher{Auth: a.peerAuth, TLS: a.opts.peerClientTLS(), IsProbe: isProbe}
+	return func(ctx context.Context, m etcd.Member) (net.Conn, error) {
+		return watcher.Open(ctx, peer.Node{Name: m.Name, Address: m.Address}, m.Incarnation)
+	}
 }
 
 // publishedPID returns the process ID with which an emulated cluster's console shows how to kill this node, or 0 on any other node.

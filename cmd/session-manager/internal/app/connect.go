@@ -42,6 +42,7 @@ func (a *app) openStore(ctx context.Context) (err error) {
 	a.store, err = store.Open(ctx, store.Config{
 		URL: a.opts.Store, PasswordFile: a.opts.StorePasswordFile, Process: a.process, Log: a.opts.Log,
 		MaxConns: a.fds.store, OnRejected: a.rejectedValues.Inc, MasterKeys: a.opts.StoreKeys, NeedsSecrets: true,
+		Results: a.results,
 		Members: a.memberVersions, DataDir: a.opts.Data,
 	})
 	if errors.Is(err, database.ErrMisconfigured) {

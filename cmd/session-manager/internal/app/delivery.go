@@ -114,6 +114,7 @@ func (a *app) buildWebhooks() {
 	}
 	registry := webhook.NewRegistry(a.store.Webhooks, a.view, a.etcd.Notify, o.Log)
 	transport := webhook.NewTransport(guard, a.fds.webhooks/2)
+	a.probeAfterFailedDials(transport)
 	messages := chats.Reader{Log: a.eventSource()}
 	a.bridge = &chatwoot.Bridge{
 		Store: a.store.Bridges, Webhooks: a.store.Webhooks, Transport: transport, PublicURL: o.PublicURL,

@@ -91,6 +91,7 @@ func (a *app) troubles() []string {
 		{"etcd", a.leaser.RenewalError()}, {"acquiring accounts", a.leaser.Barred()},
 		{"this node", a.reason.Get()}, {"WhatsApp", a.health.versionError()}, {"restore", a.identity.suspension()},
 		{"master key", a.masterKeyError()}, {"capacity", a.waitingForRoom()},
+		{"etcd", a.redundancy.Report().EtcdRejection}, {"database", a.redundancy.Report().LoginRejection},
 	} {
 		if t.err != nil {
 			all = append(all, t.what+": "+t.err.Error())

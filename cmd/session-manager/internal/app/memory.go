@@ -50,13 +50,22 @@ func (m *memoryMonitor) measure() {
 	m.collectAfterRelease(accounts)
 
 	hard, soft := memory.Read()
-	m.record(health.Memory, hard)
-	m.record(health.GoMemLimit, soft)
+	starts := hard.Starts()
+	shortage := m.check(health.Memory, hard)
+	if shortage != nil && m.isEnforced && hard.Source == memory.Machine {
+		if rest := memory.ReadLastResort(m.idle); !rest.IsShort(false) {
+			shortage = fmt.Errorf("%w; %w", shortage, health.ErrTolerable)
+			starts = rest.Starts()
+		}
+	}
+
+	m.leaser.RecordCheck(health.Memory, time.Now(), shortage)
+	m.leaser.RecordCheck(health.GoMemLimit, time.Now(), m.check(health.GoMemLimit, soft))
 
 	capacity := m.keeper.MaxAccounts()
 	if m.isEnforced {
 		capacity = min(capacity, hard.Capacity(accounts, m.idle))
-		m.keeper.AllowStarts(hard.Starts())
+		m.keeper.AllowStarts(starts)
 	}
 	m.leaser.SetCapacity(max(capacity, 1)) // 0 would mean unknown
 }
@@ -71,16 +80,16 @@ func (m *memoryMonitor) collectAfterRelease(accounts int) {
 	}
 }
 
-func (m *memoryMonitor) record(check health.Check, b memory.Budget) {
+// check returns an error if a budget has no room for another account.
+func (m *memoryMonitor) check(check health.Check, b memory.Budget) error {
 	if b.IsShort(false) {
 		m.shortAt[check] = time.Now()
 	}
 
-	var err error
 	if b.IsShort(m.wasShort(check)) {
-		err = fmt.Errorf("%s in use, and the limit of %s is %s", humanize.IBytes(uint64(b.Used)), b.Source, humanize.IBytes(uint64(b.Limit)))
+		return fmt.Errorf("%s in use, and the limit of %s is %s", humanize.IBytes(uint64(b.Used)), b.Source, humanize.IBytes(uint64(b.Limit)))
 	}
-	m.leaser.RecordCheck(check, time.Now(), err)
+	return nil
 }
 
 // wasShort reports whether a limit has left no room within the last minute. After that, any room ends the shortage.

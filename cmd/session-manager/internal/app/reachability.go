@@ -2,38 +2,45 @@ package app
 
 import (
 	"context"
-	"slices"
+	"net"
+	"net/http"
 	"time"
 
-	"session-manager/node/cluster/etcd"
 	"session-manager/node/cluster/health"
-	"session-manager/node/cluster/liveness"
+	"session-manager/node/lib/tally"
 )
 
-// reachabilityInterval is how often the node reports whether it can reach WhatsApp.
-const reachabilityInterval = 5 * time.Second
+// resultsInterval is how often the node looks at the results of its work.
+const resultsInterval = 2 * time.Second
 
-// monitorWhatsApp tells the leaser whether this node can reach WhatsApp, until ctx is done. Usually the sessions'
-// connections show that. The node probes actively at startup, after a session has failed to connect, and while any node
-// can't reach WhatsApp, because that node needs to know whether it is the only one.
-func (a *app) monitorWhatsApp(ctx context.Context) {
-	isFirst := true
-	every(ctx, reachabilityInterval, func() {
-		start := time.Now()
-		err := a.engine.Reachable()
-		if isFirst || err != nil || a.leaser.Verdict().Lacks.OfWhatsApp() || a.othersLackWhatsApp() {
-			err = a.engine.Probe(ctx, liveness.CheckTimeout)
-		}
-		isFirst = false
+func (a *app) monitorWhatsApp(ctx context.Context) { a.leaser.WatchWhatsApp(ctx, a.engine) }
 
-		if ctx.Err() == nil {
-			a.leaser.RecordCheck(health.WhatsApp, start, err)
+// monitorResults reports work that keeps failing, and has the network probed after failures, until ctx is done. The database and the other
+// nodes are probed all the time.
+func (a *app) monitorResults(ctx context.Context) {
+	var checkedAt time.Time
+	every(ctx, resultsInterval, func() {
+		if a.results.LastFailure(tally.Sends).After(checkedAt) || a.results.LastFailure(tally.Files).After(checkedAt) {
+			a.leaser.SuspectNetwork()
 		}
+		checkedAt = time.Now()
+
+		since, err := a.results.Check()
+		a.leaser.RecordCheck(health.Failing, since, err)
 	})
 }
 
-func (a *app) othersLackWhatsApp() bool {
-	return slices.ContainsFunc(a.view.Members(), func(m etcd.Member) bool { return m.Name != a.opts.Name && m.Lacks.OfWhatsApp() })
+// probeAfterFailedDials has the network probed whenever a transport can't connect. Sockets to WhatsApp outlast a failure of DNS, so
+// webhooks may be the only work that notices.
+func (a *app) probeAfterFailedDials(t *http.Transport) {
+	dial := t.DialContext
+	t.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := dial(ctx, network, address)
+		if err != nil {
+			a.leaser.SuspectNetwork()
+		}
+		return conn, err
+	}
 }
 
 // nameInFailures returns the node's name for failures that another node might not have, or "" if there can be no other node.

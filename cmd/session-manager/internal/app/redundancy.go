@@ -19,6 +19,7 @@ func (a *app) redundancyFacts(ctx context.Context) redundancy.Facts {
 	var inspections sync.WaitGroup
 	inspections.Go(func() { facts.Hosts = a.store.DB.Pool.Survey(ctx) })
 	inspections.Go(func() { facts.Voters = a.etcd.Voters(ctx) })
+	inspections.Go(func() { facts.EtcdRejection = a.etcd.TryWrite(ctx) })
 	inspections.Go(func() { facts.MissingNodes = a.missingNodeNames(ctx) })
 	inspections.Wait()
 

@@ -13,7 +13,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"session-manager/node/address/addresstext"
+	"session-manager/node/cluster/health"
 	"session-manager/node/cluster/liveness"
+	"session-manager/node/lib/tally"
 	"session-manager/node/media/spool"
 	"session-manager/node/ownership"
 	"session-manager/node/session"
@@ -109,12 +111,13 @@ func Run(ctx context.Context, o Options) (err error) {
 	if apiKeys != nil {
 		apiKeys.ExpectShared()
 	}
+	results := tally.New()
 	r, err := router.New(router.Config{
 		Node: o.Name, Incarnation: process.Incarnation, Version: o.Version, Operator: b, Placement: b,
 		Sessions: b.Sessions, Stores: b.Stores, Webhooks: b.Webhooks, Events: b.Events, Files: b,
 		Peers: peerAuth, PeerTLS: o.peerClientTLS(), Keys: apiKeys, Origins: o.origins(), Guard: o.addressGuard(o.PrivateProxies),
 		TrustedProxies: o.TrustedProxies,
-		Log:            o.Log, AccessLog: o.AccessLog, Registry: registry,
+		Log:            o.Log, AccessLog: o.AccessLog, Registry: registry, Results: results,
 		Limits: router.Limits{
 			MaxPeerConns: fds.peers, StartWait: o.Timing.Failover(), Rate: o.RateLimit, MaxFile: o.Media.MaxSize, IdleTimeout: o.IdleTimeout},
 		Spool:            mediaSpool,
@@ -158,7 +161,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	a := &app{
 		opts: o, process: process, data: data, spool: mediaSpool, fds: fds, registry: registry, reason: reason,
 		disconnect: r.Disconnect, contacted: r.Contacted(), fail: fail, peerAuth: peerAuth, secrets: secrets, apiKeys: apiKeys,
-		crashes: data.countCrashes(),
+		crashes: data.countCrashes(), results: results, unanswered: r.LastUnanswered,
 	}
 	err = a.assemble(running, publicAddress, peerAddress)
 	start := time.Now()
@@ -212,11 +215,15 @@ func (o Options) consoleURL(public string) string {
 // keysPollInterval is how often the API keys are reloaded, and so how long a revoked key keeps working.
 const keysPollInterval = 2 * time.Second
 
-// announceReady waits until this node holds a lease and sees itself on the ring, and then calls Options.Ready.
+// announceReady waits until this node holds a lease and sees itself on the ring, and then calls Options.Ready. A node that is full, or
+// rests after crashes, may stay off the ring for long, but already serves requests.
 func (a *app) announceReady(ctx context.Context, public, peer string) {
 	for {
 		changed := a.changed.Wait()
-		if a.keeper.Lease() != nil && slices.Contains(a.placement.RingMembers(), a.opts.Name) {
+		verdict := a.leaser.Verdict()
+		staysOffRing := verdict.IsFull || verdict.IsResting && verdict.Fails(string(health.Crashes))
+
+		if a.keeper.Lease() != nil && (staysOffRing || slices.Contains(a.placement.RingMembers(), a.opts.Name)) {
 			addrs := Addresses{Node: a.opts.Name, Public: public, Peer: peer, Gossip: a.gossip.Addr()}
 			a.opts.Log.Info("ready", "node", addrs.Node, "listen", addrs.Public, "peer", addrs.Peer, "gossip", addrs.Gossip)
 			a.opts.Ready(addrs)
@@ -226,6 +233,7 @@ func (a *app) announceReady(ctx context.Context, public, peer string) {
 		case <-ctx.Done():
 			return
 		case <-changed:
+		case <-time.After(time.Second): // a new verdict isn't signaled
 		}
 	}
 }

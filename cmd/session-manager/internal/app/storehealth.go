@@ -55,6 +55,7 @@ func (h *storeHealth) Run(ctx context.Context) {
 	timer := time.NewTimer(tick.Second().Within(liveness.CheckInterval))
 	defer timer.Stop()
 	failures := 0
+	var failedAt time.Time
 	for {
 		select {
 		case <-ctx.Done():
@@ -77,9 +78,11 @@ func (h *storeHealth) Run(ctx context.Context) {
 			if h.state.Set(nil) {
 				h.log.Info("the database accepts writes again")
 			}
-			timer.Reset(tick.Second().Within(liveness.CheckInterval))
+			timer.Reset(tick.Second().Within(liveness.CheckPause(failedAt)))
 			continue
 		}
+
+		failedAt = time.Now()
 		if failures++; failures >= unhealthyAfter {
 			first := h.state.Get() == nil
 			if h.state.Set(err); first {

@@ -19,10 +19,18 @@ const (
 	// watcherSize is the memory of the crash watcher in a container.
 	watcherSize = 12 << 20
 
+	// If no node has room, a node may use this much of its headroom on the machine, or else grow by minGrowth. Unlike a cgroup, a machine
+	// can often free more than it reports, and it has just run the accounts of a node that restarts.
+	lastResort = 48 << 20
+	minGrowth  = 16 << 20
+
 	// An account's measured size is kept within these bounds, because with few accounts it is mostly noise.
 	minAccountSize = 150 << 10
 	maxAccountSize = 3 << 20
 )
+
+// Machine is the Source of the machine's budget.
+const Machine = "the machine"
 
 // Budget is one limit on a node's memory. All sizes are in bytes. The zero value has no limit.
 type Budget struct {
@@ -40,6 +48,14 @@ func (b Budget) spare() int64 {
 		return math.MaxInt64 / 2
 	}
 	return b.Limit - b.Used - b.headroom()
+}
+
+// stretched returns the budget for accounts that no other node can take. idle is Own without accounts.
+func (b Budget) stretched(idle int64) Budget {
+	if b.Source == Machine {
+		b.Used -= max(lastResort, minGrowth-(b.Own-idle)-b.spare())
+	}
+	return b
 }
 
 // goLimit returns how much memory Go may hold, including garbage. A tenth is left for the kernel's buffers.

@@ -23,12 +23,32 @@ func Read() (hard, soft Budget) {
 	return hard, soft
 }
 
-// tightest corrects the kernel's figures for this process's code and garbage, and returns the budget with the least to spare.
+// ReadLastResort is like the first result of Read, for accounts that no other node can take. idle is Budget.Own without accounts.
+func ReadLastResort(idle int64) Budget {
+	own, garbage := readRuntime()
+	return tightestStretched(systemBudgets(os.DirFS("/")), own, garbage, idle)
+}
+
+func tightestStretched(budgets []Budget, own, garbage, idle int64) (least Budget) {
+	for _, b := range budgets {
+		if b = b.corrected(own, garbage).stretched(idle); b.spare() < least.spare() {
+			least = b
+		}
+	}
+	return least
+}
+
+// corrected corrects the kernel's figures for this process's code and garbage.
+func (b Budget) corrected(own, garbage int64) Budget {
+	b.Own = own
+	b.Used += codeSize - garbage
+	return b
+}
+
+// tightest returns the corrected budget with the least to spare.
 func tightest(budgets []Budget, own, garbage int64) (least Budget) {
 	for _, b := range budgets {
-		b.Own = own
-		b.Used += codeSize - garbage
-		if b.spare() < least.spare() {
+		if b = b.corrected(own, garbage); b.spare() < least.spare() {
 			least = b
 		}
 	}
@@ -63,15 +83,16 @@ func readRuntime() (own, garbage int64) {
 
 // cgroupLayout names the files of one version of cgroups.
 type cgroupLayout struct {
-	mount string
-	limit string
-	used  []string // the rows of memory.stat that the kernel can't reclaim
+	mount  string
+	limits []string // above memory.high, the kernel stalls a process instead of killing it
+	used   []string // the rows of memory.stat that the kernel can't reclaim
 }
 
 // cgroupLayouts is keyed by the controller in /proc/self/cgroup, which is empty for version 2.
 var cgroupLayouts = map[string]cgroupLayout{
-	"":       {"sys/fs/cgroup", "memory.max", []string{"anon", "shmem", "sock", "kernel_stack", "pagetables", "slab_unreclaimable"}},
-	"memory": {"sys/fs/cgroup/memory", "memory.limit_in_bytes", []string{"total_rss", "total_shmem"}},
+	"": {"sys/fs/cgroup", []string{"memory.max", "memory.high"},
+		[]string{"anon", "shmem", "sock", "kernel_stack", "pagetables", "slab_unreclaimable"}},
+	"memory": {"sys/fs/cgroup/memory", []string{"memory.limit_in_bytes"}, []string{"total_rss", "total_shmem"}},
 }
 
 // systemBudgets returns the limits of the machine, and of this process's cgroup and its parents. A file that can't be read sets no limit.
@@ -86,7 +107,7 @@ func systemBudgets(root fs.FS) []Budget {
 	if total == 0 {
 		return nil
 	}
-	budgets := []Budget{{Source: "the machine", Limit: total, Used: total - sumRows(info, "MemAvailable:")<<10}}
+	budgets := []Budget{{Source: Machine, Limit: total, Used: total - sumRows(info, "MemAvailable:")<<10}}
 
 	for line := range strings.SplitSeq(read("proc/self/cgroup"), "\n") {
 		_, rest, _ := strings.Cut(line, ":")
@@ -98,9 +119,11 @@ func systemBudgets(root fs.FS) []Budget {
 
 		// In a container, the group's path may be the host's, while the mount's root is the group itself.
 		for dir := path.Join(layout.mount, group); strings.HasPrefix(dir, layout.mount); dir = path.Dir(dir) {
-			if limit, err := strconv.ParseInt(read(dir, layout.limit), 10, 64); err == nil && limit < total {
-				used := sumRows(read(dir, "memory.stat"), layout.used...)
-				budgets = append(budgets, Budget{Source: "its container or service", Limit: limit, Used: used})
+			for _, file := range layout.limits {
+				if limit, err := strconv.ParseInt(read(dir, file), 10, 64); err == nil && limit < total {
+					used := sumRows(read(dir, "memory.stat"), layout.used...)
+					budgets = append(budgets, Budget{Source: "its container or service", Limit: limit, Used: used})
+				}
 			}
 		}
 	}

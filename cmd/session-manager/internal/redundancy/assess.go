@@ -25,6 +25,8 @@ type Facts struct {
 	Capacities   []int           // how many accounts each serving node can hold; 0 if unknown
 	Voters       []etcd.Voter    // empty if etcd is unavailable
 	Hosts        []database.Host // empty for SQLite
+
+	EtcdRejection error // why etcd rejects writes, or nil
 }
 
 // Report is the verdict on a cluster, and the field "redundancy" of /cluster.
@@ -35,6 +37,10 @@ type Report struct {
 	// Expected means that the cluster is set up to be redundant, so that its problems deserve an alert. It follows from configuration,
 	// which outlasts both a standby and the restart of a node.
 	Expected bool `json:"expected"`
+
+	// These deserve an alert in any cluster. Accounts still run on the leases and connections that they have, but none could start again.
+	EtcdRejection  error `json:"-"`
+	LoginRejection error `json:"-"`
 }
 
 // Unknown returns the report of a node that hasn't checked its cluster yet.
@@ -63,13 +69,16 @@ const minVoters = 3
 
 // Assess returns the verdict on a cluster.
 func Assess(f Facts) Report {
-	r := Report{Survives: new(true), Problems: []Problem{}}
+	r := Report{Survives: new(true), Problems: []Problem{}, EtcdRejection: f.EtcdRejection}
 	if f.Single {
 		r.fail(kindNodes, "This is a single node.")
 	} else {
 		r.checkNodes(f.ReadyNodes, f.MissingNodes)
 		r.checkRoom(f.Accounts, f.Capacities)
 		r.checkEtcd(f.Voters)
+	}
+	if f.EtcdRejection != nil {
+		r.fail(kindEtcd, "etcd rejects writes.")
 	}
 
 	primary := newestPrimary(f.Hosts)
@@ -158,6 +167,10 @@ func newestPrimary(hosts []database.Host) database.Host {
 // checkHosts lets any failed host decide the verdict, because a primary keeps listing a dead standby until wal_sender_timeout.
 func (r *Report) checkHosts(hosts []database.Host, primary database.Host) {
 	for _, h := range hosts {
+		if primary.Name == "" && database.IsLoginError(h.Err) {
+			r.LoginRejection = database.Explain(h.Err)
+		}
+
 		switch rejection, rejected := errors.AsType[*pgconn.PgError](h.Err); {
 		case rejected:
 			r.fail(kindDatabase, "Postgres host %s rejects this node: %s.", h.Name, rejection.Message)

@@ -15,6 +15,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/lib/lograte"
 	"session-manager/node/lib/netguard"
+	"session-manager/node/lib/tally"
 	"session-manager/node/ownership"
 	"session-manager/node/sendlimit"
 	"session-manager/node/session/internal/metrics"
@@ -29,6 +30,7 @@ type Node struct {
 	KeepAlives *KeepAliveSchedule
 	Sends      *sendlimit.Limit
 	Metrics    *metrics.Metrics
+	Results    *tally.Tally   // may be nil
 	Work       sync.WaitGroup // background goroutines, which the engine waits for when it closes
 
 	CountMessages func(ownership.Cliente, account.MessageCounts, error) // may be nil

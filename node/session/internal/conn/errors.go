@@ -123,7 +123,7 @@ func (c *Conn) LookupError(err error) error {
 		return nil
 	case c.ctx.Err() != nil:
 		return fmt.Errorf("%w: %w", context.Cause(c.ctx), err)
-	case IsOwnershipError(err):
+	case IsOwnershipError(err), errors.Is(err, account.ErrStoreUnavailable):
 		return err
 	case errors.As(err, &throttled):
 		return &account.ThrottledError{Remaining: throttled.Left}

@@ -23,7 +23,8 @@ const uploadTimeout = time.Minute
 // isTrusted is set, the proxy may have any address.
 func (n *Node) Transport(proxyURL string, isTrusted bool) (http.RoundTripper, error) {
 	t := http.DefaultTransport.(*http.Transport).Clone()
-	t.ResponseHeaderTimeout = DialTimeout // a proxy may keep a connection open after the far end has gone
+	t.ResponseHeaderTimeout = DialTimeout                     // a proxy may keep a connection open after the far end has gone
+	t.HTTP2 = &http.HTTP2Config{SendPingTimeout: DialTimeout} // all transfers share a connection, which may have died silently
 	dialer := net.Dialer{Timeout: DialTimeout, KeepAlive: 30 * time.Second}
 	dial := dialFunc(dialer.DialContext)
 	if !isTrusted {

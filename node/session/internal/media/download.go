@@ -138,10 +138,12 @@ func (sh *Shared) download(ctx context.Context, settings account.Settings, att a
 		return nil, account.MediaBusy(err)
 	}
 	downloader := transfer.Client{HTTP: httpClient, Limit: sh.Config.MaxSize}
+	start := time.Now()
 	err = downloader.Download(ctx, transfer.Hosts, transfer.File{
 		Kind: transferKinds[whatsmeow.GetMediaType(att)], DirectPath: att.GetDirectPath(), Key: att.GetMediaKey(),
 		SHA256: att.GetFileSHA256(), EncSHA256: att.GetFileEncSHA256(), Length: int64(att.GetFileLength()),
 	}, local)
+	sh.countTransfer(settings, start, err)
 	if err == nil {
 		return local, nil
 	}

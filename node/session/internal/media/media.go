@@ -3,15 +3,18 @@ package media
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"os"
 	"path/filepath"
+	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/cloudapi"
 	"session-manager/node/lib/fair"
 	"session-manager/node/lib/lograte"
 	"session-manager/node/lib/netguard"
+	"session-manager/node/lib/tally"
 	"session-manager/node/media/cache"
 	"session-manager/node/media/convert"
 	"session-manager/node/media/spool"
@@ -120,4 +123,16 @@ type Service struct {
 // New returns the Service of an account.
 func New(c *conn.Conn, store Store, shared *Shared) *Service {
 	return &Service{conn: c, store: store, shared: shared}
+}
+
+// countTransfer counts an upload or a download for the node's health, unless a file, an account or its proxy may explain the result.
+func (sh *Shared) countTransfer(settings account.Settings, start time.Time, err error) {
+	isOutage := transfer.IsOutage(err)
+	if errors.Is(err, context.DeadlineExceeded) {
+		isOutage = time.Since(start) >= conn.DialTimeout // otherwise a slow URL may have used up the time
+	}
+
+	if settings.Proxy == "" && (err == nil || isOutage) {
+		sh.node.Results.Record(tally.Files, tally.NoAccount, err)
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"time"
 
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/proto/waE2E"
@@ -85,7 +86,10 @@ func (s *Service) upload(ctx context.Context, client *whatsmeow.Client, f *accou
 // sendToHosts uploads a file that is ready. It fails with ErrFileTooLarge, ErrUploadFailed or the error of a broken connection.
 func (s *Service) sendToHosts(ctx context.Context, client *whatsmeow.Client, file *transfer.EncryptedFile) (transfer.File, error) {
 	uploader := transfer.Client{HTTP: s.conn.HTTP}
+	start := time.Now()
 	sent, err := uploader.Upload(ctx, s.connectMedia(client), file)
+	s.shared.countTransfer(s.conn.Settings(), start, err)
+
 	switch {
 	case errors.Is(err, transfer.ErrTooLarge):
 		return sent, account.ErrFileTooLarge

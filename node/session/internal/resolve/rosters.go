@@ -144,7 +144,7 @@ func (r *Rosters) Reset() {
 // exact text.
 func GroupError(err error) error {
 	var query *whatsmeow.IQError
-	if errors.Is(err, context.DeadlineExceeded) {
+	if errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, account.ErrStoreUnavailable) {
 		return fmt.Errorf("%w: %v", account.ErrNoResponse, err)
 	}
 	if !errors.As(err, &query) {

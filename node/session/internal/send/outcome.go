@@ -1,12 +1,14 @@
 package send
 
 import (
+	"context"
 	"errors"
 	"time"
 
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/tally"
 	"session-manager/node/ownership"
 	"session-manager/node/sendrules"
 	"session-manager/node/session/internal/addr"
@@ -74,14 +76,31 @@ func outcome(err error) string {
 	return outcomeFailed
 }
 
-// count records the result of a job in the metrics and for the overview.
-func (p *pipeline) count(err error) {
+// count records the result of a job in the metrics, for the node's health and for the overview.
+func (p *pipeline) count(ctx context.Context, err error) {
 	c := p.sender.conn
 	label := outcome(err)
 	c.Node.Metrics.Sends.WithLabelValues(label).Inc()
+
+	if p.reflectsOnNode(ctx, label) {
+		c.Node.Results.Record(tally.Sends, int64(c.Hold.Cliente()), err)
+	}
 	if counts := p.counts(label); counts != (account.MessageCounts{}) && c.Node.CountMessages != nil {
 		c.Node.CountMessages(c.Hold.Cliente(), counts, err)
 	}
+}
+
+// reflectsOnNode reports whether an outcome says something about the node, and not about a request, a recipient or a tenant's proxy.
+func (p *pipeline) reflectsOnNode(ctx context.Context, label string) bool {
+	switch label {
+	case "sent", "no_answer":
+		return p.sender.conn.Settings().Proxy == ""
+	case "unknown": // any rejection of a retry is unknown too
+		return p.sent.MaybeArrived && p.sender.conn.Settings().Proxy == ""
+	case "store_failed", "store_unavailable":
+		return ctx.Err() == nil // otherwise a slow URL may have used up the time
+	}
+	return false
 }
 
 // counts returns what a job with the given outcome adds to the overview.

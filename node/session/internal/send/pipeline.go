@@ -65,7 +65,7 @@ type pipeline struct {
 // result. The errors are those of Send, and the carrier's own.
 func (s *Sender) Run(ctx context.Context, job Job) (err error) {
 	p := &pipeline{Job: job, sender: s}
-	defer func() { p.count(err) }()
+	defer func() { p.count(ctx, err) }()
 
 	if err := p.admit(); err != nil {
 		return err

@@ -131,6 +131,8 @@ func (d *delivery) finalError(res attemptResult) error {
 	case d.sender.conn.Context().Err() != nil:
 	case d.maybeSent && errors.Is(res.err, account.ErrStoreUnavailable): // an earlier attempt may have been sent
 		return fmt.Errorf("%w: %v", ownership.ErrUnknownOutcome, res.err)
+	case !res.stored && errors.Is(res.err, account.ErrStoreUnavailable): // even after a timeout, no frame has left
+		return res.err
 	case !d.maybeSent && !res.stored && errors.Is(res.err, context.DeadlineExceeded): // no ratchet was stored, so no frame left
 		return fmt.Errorf("%w: %v", account.ErrNoResponse, res.err)
 	}

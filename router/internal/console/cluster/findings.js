@@ -12,6 +12,7 @@ export function titleOf({check, node}) {
     case "gomemlimit": return t("{node} is close to GOMEMLIMIT", {node});
     case "crashes": return t("{node} has crashed repeatedly", {node});
     case "files": return t("{node} has no space for more files", {node});
+    case "failing": return t("Much of the work on {node} is failing", {node});
     case "overload": return t("{node} is overloaded", {node});
     case "clock": return t("{node} has a different time than the database", {node});
     case "flags": return t("{node} has different flags than other nodes", {node});

@@ -9,6 +9,7 @@ export const phrases = [
   t("The remaining nodes would have no room for all accounts."),
   t("etcd member {name} is unreachable."),
   t("etcd is unreachable or has lost its majority."),
+  t("etcd rejects writes."),
   t("etcd has fewer than three members."),
   t("etcd has no member to spare: {n} of {total} are healthy."),
   t("No Postgres primary is reachable."),
