@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -159,6 +160,16 @@ func (f *fixture) wantNoViolations(overlaps int64) {
 		return
 	}
 	f.t.Errorf("got %d overlaps, want %d; %v", stats.Overlaps, overlaps, err)
+}
+
+// wantNoNodeImpaired checks that no node has left, or reported failing work or unreachable peers.
+func (f *fixture) wantNoNodeImpaired() {
+	f.t.Helper()
+	for _, n := range f.Nodes() {
+		if line := regexp.MustCompile(`.*(node is cut off|check=peers|check=failing).*`).FindString(n.Log()); line != "" {
+			f.t.Errorf("%s was taken for impaired: %s", n.Name(), line)
+		}
+	}
 }
 
 // nonOwner returns a node that doesn't own an account.

@@ -89,11 +89,7 @@ func (f *rollingFixture) rollBackAndForth(checks []func(*cluster.Node)) {
 		}
 	}
 
-	for _, n := range f.Nodes() {
-		if log := n.Log(); strings.Contains(log, "node is cut off") || strings.Contains(log, "check=peers") {
-			f.t.Errorf("%s was taken for impaired", n.Name())
-		}
-	}
+	f.wantNoNodeImpaired()
 }
 
 // endRollback checks that without --keep-rollback, a plan that the old release would misread waits only for that release's last node.

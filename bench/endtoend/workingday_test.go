@@ -79,6 +79,7 @@ func TestWorkingDay(t *testing.T) {
 			t.Parallel()
 			d := startWorkingDay(t, []string{cluster.SQLite, cluster.Postgres}[seed%2])
 			d.run(rand.New(rand.NewPCG(seed, seed)))
+			d.wantNoNodeImpaired()
 		})
 	}
 }

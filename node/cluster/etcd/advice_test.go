@@ -57,6 +57,10 @@ func TestExceededQuotaBlocksOnlyNewKeys(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if err := c.TryWrite(ctx); err != nil {
+		t.Fatalf("a trial write within the quota: %v", err)
+	}
+
 	filler := strings.Repeat("x", 32<<10)
 	testwait.Eventually(t, "the quota to be exceeded", func() bool {
 		_, err := c.kv.Put(ctx, fmt.Sprint("filler ", time.Now().UnixNano()), filler)
@@ -72,6 +76,9 @@ func TestExceededQuotaBlocksOnlyNewKeys(t *testing.T) {
 	}
 	if _, _, err := c.Grant(ctx, time.Minute); !errors.As(err, &rejected) {
 		t.Errorf("grant: %v", err)
+	}
+	if err := c.TryWrite(ctx); !errors.As(err, &rejected) {
+		t.Errorf("trial write: %v", err)
 	}
 	if _, err := c.Renew(ctx, lease); err != nil {
 		t.Errorf("renew: %v", err)

@@ -52,8 +52,8 @@ func TestRule8CutOff(t *testing.T) {
 		"half of four lack it": {[]etcd.Member{node("n2", "ready", "nothing"),
 			node("n3", "ready", "nothing"), node("n4", "cutoff", "store")},
 			errUnreachable, nil, "cutoff", "store"},
-		"most lack something": {
-			[]etcd.Member{node("n2", "ready", "nothing"), node("n3", "ready", "whatsapp")}, errUnreachable, nil, "ready", "store"},
+		"another node has another fault": {
+			[]etcd.Member{node("n2", "ready", "nothing"), node("n3", "ready", "whatsapp")}, errUnreachable, nil, "cutoff", "store"},
 		"the others are drained": {
 			[]etcd.Member{node("n2", "drained", "nothing"), node("n3", "full", "nothing")}, errUnreachable, nil, "ready", "store"},
 	} {

@@ -2,6 +2,8 @@ package fence_test
 
 import (
 	"errors"
+	"fmt"
+	"strings"
 	"testing"
 
 	"session-manager/node/account"
@@ -80,5 +82,30 @@ func TestFullDatabaseIsNotRecovered(t *testing.T) {
 	}
 	if n := storetest.Column(t, s, "SELECT count(*) FROM probes"); n[0] != "0" {
 		t.Error("the probe's row was not deleted")
+	}
+}
+
+func TestProbeFailsOnlyOnLocksThatBlockMessages(t *testing.T) {
+	t.Parallel()
+	s := storetest.Open(t, storetest.NewPostgres(t), "n1")
+	ctx := storetest.Context(t)
+
+	for lock, want := range map[string]string{
+		"events IN SHARE MODE":                  "locked the table events", // CREATE INDEX
+		"events IN SHARE UPDATE EXCLUSIVE MODE": "<nil>",                   // VACUUM, and CREATE INDEX CONCURRENTLY
+		"opt_outs IN SHARE MODE":                "<nil>",
+	} {
+		admin, err := s.DB.RawDB.BeginTx(ctx, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := admin.Exec("SET LOCAL idle_in_transaction_session_timeout = 0; LOCK TABLE " + lock); err != nil {
+			t.Fatal(err)
+		}
+
+		s.Probe.Invalidate()
+		if err := errors.Join(s.Probe.CheckSpace(ctx), admin.Rollback()); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: got %v, want %s", lock, err, want)
+		}
 	}
 }

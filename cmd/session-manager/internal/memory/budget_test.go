@@ -66,3 +66,25 @@ func TestFullNodeHasRoomForGarbage(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAMachineHasRoomAsALastResort(t *testing.T) {
+	const idle = 20 * mb
+	machine := func(available int64) Budget {
+		return Budget{Source: Machine, Limit: 2048 * mb, Used: (2048 - available) * mb}
+	}
+
+	for name, c := range map[string]struct {
+		budgets []Budget
+		growth  int64
+		hasRoom bool
+	}{
+		"70 MB available":           {[]Budget{machine(70)}, 200, true},
+		"40 MB available":           {[]Budget{machine(40)}, 200, false},
+		"40 MB, and a few accounts": {[]Budget{machine(40)}, 10, true},
+		"a full cgroup":             {[]Budget{machine(40), {Limit: 512 * mb, Used: 442 * mb}}, 10, false},
+	} {
+		if b := tightestStretched(c.budgets, idle+c.growth*mb, 0, idle); b.IsShort(false) == c.hasRoom || c.hasRoom && b.Starts() == 0 {
+			t.Errorf("%s: short: %v, %d starts", name, b.IsShort(false), b.Starts())
+		}
+	}
+}

@@ -24,6 +24,7 @@ func TestLimitsOfCgroups(t *testing.T) {
 		"none":                  {},
 		"not mounted":           {cgroup: "0::/a\n"},
 		"v2":                    {"0::/\n", files{"memory.max": "1000\n", "memory.stat": statV2}, []Budget{group(1000, 131)}},
+		"memory.high":           {"0::/\n", files{"memory.max": "max\n", "memory.high": "900\n"}, []Budget{group(900, 0)}},
 		"v2 without a limit":    {"0::/\n", files{"memory.max": "max\n", "memory.stat": statV2}, nil},
 		"v1 without a limit":    {"4:memory:/\n", files{"memory/memory.limit_in_bytes": "9223372036854771712\n"}, nil},
 		"outside the namespace": {"0::/../a\n", files{"memory.max": "1000\n"}, nil},

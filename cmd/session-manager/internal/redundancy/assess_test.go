@@ -113,3 +113,14 @@ func TestAssess(t *testing.T) {
 		})
 	}
 }
+
+func TestOnlyARejectedLoginIsATroubleOfItsOwn(t *testing.T) {
+	const wrongPassword, tooManyConnections, startingUp = "28P01", "53300", "57P03"
+
+	for code, want := range map[string]bool{wrongPassword: true, tooManyConnections: false, startingUp: false} {
+		report := Assess(Facts{Single: true, Hosts: []database.Host{{Name: "a", Err: &pgconn.PgError{Code: code}}}})
+		if (report.LoginRejection != nil) != want {
+			t.Errorf("%s: got %v", code, report.LoginRejection)
+		}
+	}
+}
