@@ -95,9 +95,11 @@ func (s state) where(scanned []byte) string {
 func explainSyntax(body []byte) error {
 	// A zero byte is invalid everywhere. With one appended, the error always points at a wrong byte, even if the body is merely cut off.
 	offset := len(body)
-	err := json.Unmarshal(append(slices.Clip(body), 0), new(json.RawMessage))
+	text := append(slices.Clip(body), 0)
+	err := json.Unmarshal(text, new(json.RawMessage))
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
-		offset = int(syntax.Offset) - 1
+		_, size := utf8.DecodeLastRune(text[:syntax.Offset]) // Go 1.26 stops after a character's first byte, and 1.27 after its last
+		offset = int(syntax.Offset) - size
 	}
 	s := scan(body[:offset])
 	return problem(fmt.Sprintf("Body is not valid JSON at %s: %s", s.where(body[:offset]), s.cause(body[offset:])))
