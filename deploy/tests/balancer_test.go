@@ -226,6 +226,19 @@ func TestBalancersRetryReadsFromHungNode(t *testing.T) {
 	}
 }
 
+func TestNGINXRetriesSlowReadFromHungNode(t *testing.T) {
+	t.Parallel()
+	hung := newFakeNode(t, true)
+	impatient := strings.NewReplacer(" 30s;", " 2s;", " 35s;", " 7s;").Replace(read(t, "../nginx.conf"))
+	addr := startBalancerWith(t, "nginx", impatient, hung, newFakeNode(t, false))
+
+	for len(hung.hung) == 0 {
+		if code, body := roundTrip(addr, http.MethodGet, "/groups"); code != http.StatusOK {
+			t.Fatalf("%d %s", code, body)
+		}
+	}
+}
+
 // A read whose connection breaks is retried, and so is a status request that stalls, although the node passes its health checks.
 func TestBalancersRetryReadsFromHealthyNode(t *testing.T) {
 	t.Parallel()

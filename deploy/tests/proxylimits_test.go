@@ -26,11 +26,6 @@ import (
 // Only the node limits sizes and times. Each route that may be slow or large reaches it once and whole, and gets its response.
 func TestProxiesLeaveLimitsToTheNode(t *testing.T) {
 	t.Parallel()
-	proxies := []string{"haproxy", "haproxy-clusters", "nginx"}
-	if testbin.All() {
-		proxies = append(proxies, "caddy")
-	}
-
 	var requests sync.WaitGroup
 	defer requests.Wait()
 	for _, kind := range []struct {
@@ -43,7 +38,7 @@ func TestProxiesLeaveLimitsToTheNode(t *testing.T) {
 		{call.AcceptsFile, 5 * time.Minute, `{"file":{"url":"https://files.example/a"}}`},
 	} {
 		routes := routesWith(t, kind.flag)
-		for _, proxy := range proxies {
+		for _, proxy := range shippedProxies() {
 			addr := startImpatientProxy(t, proxy, kind.limit, newSlowNode(t, proxy))
 			for _, route := range routes {
 				requests.Go(func() {
@@ -110,8 +105,8 @@ var responseTimeout = regexp.MustCompile(`(timeout server|proxy_read_timeout|res
 // startImpatientProxy starts a shipped proxy, and returns its address. Each response timeout that doesn't exceed limit is cut to 1 s, so
 // that a test needn't wait for minutes to notice it.
 func startImpatientProxy(t *testing.T, proxy string, limit time.Duration, n *fakeNode) string {
-	shorten := func(file string) string {
-		return responseTimeout.ReplaceAllStringFunc(read(t, file), func(setting string) string {
+	return startProxy(t, proxy, n, func(config string) string {
+		return responseTimeout.ReplaceAllStringFunc(config, func(setting string) string {
 			parts := responseTimeout.FindStringSubmatch(setting)
 			timeout, err := time.ParseDuration(parts[2])
 			must(t, err)
@@ -120,12 +115,24 @@ func startImpatientProxy(t *testing.T, proxy string, limit time.Duration, n *fak
 			}
 			return parts[1] + " 1s"
 		})
-	}
+	})
+}
 
+// startProxy starts one of shippedProxies with an edited configuration, and returns its address.
+func startProxy(t *testing.T, proxy string, n *fakeNode, edit func(config string) string) string {
 	if proxy == "haproxy-clusters" {
-		return startClusterProxyWith(t, shorten("../haproxy-clusters.cfg"), "51 a\n", n.URL, n.URL)
+		return startClusterProxyWith(t, edit(read(t, "../haproxy-clusters.cfg")), "51 a\n", n.URL, n.URL)
 	}
-	return startBalancerWith(t, proxy, shorten(shippedConfigs[proxy]), n)
+	return startBalancerWith(t, proxy, edit(read(t, shippedConfigs[proxy])), n)
+}
+
+// shippedProxies returns the proxies that this test tier has.
+func shippedProxies() []string {
+	proxies := []string{"haproxy", "haproxy-clusters", "nginx"}
+	if testbin.All() {
+		proxies = append(proxies, "caddy")
+	}
+	return proxies
 }
 
 // A node rejects a stranger or a stalled upload without waiting for the rest of the body, and a proxy must not wait either. Caddy does

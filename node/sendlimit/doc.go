@@ -14,4 +14,7 @@
 //
 // Busy accounts take turns, within one share of a fair.Pool. A quiet account has a share of its own, and therefore goes first. An account
 // is quiet if it has been idle for as long as it was busy before, so the rule needs no rate that would depend on the machine.
+//
+// Incoming messages stand in a second such line, through a [Turn]. After an outage, hundreds of accounts would otherwise fill the
+// database's queue with their backlogs.
 package sendlimit

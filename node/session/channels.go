@@ -46,7 +46,7 @@ func (s *Session) announcePost(e *events.Message) {
 	if e.Info.Chat.Server != types.NewsletterServer || e.Info.IsNewsletterStatus {
 		return
 	}
-	if post := payload.ChannelMessage(e, s.conn.CatchingUp.Load()); post != nil {
+	if post := payload.ChannelMessage(e, s.conn.Offline.IsCatchingUp()); post != nil {
 		s.stores.Events.Announce(account.EventChannelMessage, post)
 	}
 }

@@ -53,6 +53,7 @@ type Config struct {
 	FileGuard        netguard.Guard     // restricts the URLs from which files are fetched for callers
 	SendPace         time.Duration      // minimum interval between an account's messages; 0 disables pacing
 	MaxPendingSends  int                // sends that may wait on an overloaded node; 0 is unlimited
+	StoreConnections int                // size of the database's pool, which incoming messages should be able to fill
 	WebVersion       webversion.Version // WhatsApp Web version set by an operator; defaults to the latest known
 	Versions         webversion.Store   // persists the last version that worked; optional
 	LoginRate        int                // logins per second with a new version after WhatsApp rejected the old one; 0 is unlimited
@@ -111,6 +112,7 @@ func NewEngine(cfg Config) (*Engine, error) {
 	node := &conn.Node{
 		Guard: cfg.ProxyGuard, PublicURL: cfg.PublicURL, KeepAlives: conn.NewKeepAliveSchedule(), CountMessages: cfg.CountMessages,
 		Sends: sendlimit.New(sendlimit.DefaultSlots(), cfg.MaxPendingSends), Results: cfg.Results,
+		Incoming: sendlimit.New(sendlimit.IncomingSlots(cfg.StoreConnections), 0),
 	}
 	files, err := media.NewShared(node, media.Config{
 		Dir: cfg.Dir, Spool: cfg.Spool, MaxSize: cfg.MaxFileSize, CacheSize: cfg.CacheSize, Guard: cfg.FileGuard, Converters: cfg.Converters,
@@ -189,6 +191,9 @@ func (e *Engine) Close() {
 
 // IsOverloaded reports whether sends have recently had to wait long for this node.
 func (e *Engine) IsOverloaded() bool { return e.node.Sends.IsOverloaded() }
+
+// IsFlooded reports whether incoming messages are waiting for their turns.
+func (e *Engine) IsFlooded() bool { return e.node.Incoming.Waiting() > 0 }
 
 // LastDirectSend returns when a send that is not from an outbox last began on this node, or the zero time if none has.
 func (e *Engine) LastDirectSend() time.Time {

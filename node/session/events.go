@@ -80,10 +80,8 @@ func (s *Session) handleEvent(client *whatsmeow.Client, event any) (ok bool) {
 			return false
 		}
 		return s.receiver.HandleReceipt(connCtx, client, e)
-	case *events.OfflineSyncPreview:
-		s.conn.CatchingUp.Store(true)
 	case *events.OfflineSyncCompleted:
-		s.conn.CatchingUp.Store(false)
+		s.conn.Offline.End()
 		s.calls.HandleCaughtUp(connCtx, client)
 		s.contacts.HandleCaughtUp(connCtx)
 	case *events.Connected:

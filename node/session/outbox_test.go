@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	waBinary "go.mau.fi/whatsmeow/binary"
+
 	"session-manager/bench/emulator/phone"
 	"session-manager/node/account"
 	"session-manager/node/ownership"
@@ -81,13 +83,13 @@ func TestOnlineOnlyWhileReady(t *testing.T) {
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
 	s := fx.pair(acct)
-	// The end of the offline queue clears CatchingUp, and may be handled after READY. A new message arrives behind it.
+	// The end of the offline queue may be handled after READY. A new message arrives behind it.
 	fx.receiveMessage(acct, friend, phone.SendRequest{To: mine, Text: "hola"})
-	s.conn.CatchingUp.Store(true)
+	s.conn.Offline.Received(&waBinary.Node{Tag: "ib", Content: []waBinary.Node{{Tag: "offline_preview"}}})
 	if _, ok := s.Online(); ok {
 		t.Error("online before the offline queue has arrived")
 	}
-	s.conn.CatchingUp.Store(false)
+	s.conn.Offline.End()
 	if number, ok := s.Online(); !ok || number != "+"+mine {
 		t.Errorf("got %q, %v; want the account's number", number, ok)
 	}

@@ -272,15 +272,8 @@ func (s *Session) Paired() bool {
 	return false
 }
 
-// maxCatchUp is how long Online waits for the messages that were written while the account was offline.
-const maxCatchUp = 2 * time.Minute
-
-// IsCatchingUp reports whether WhatsApp is still delivering what it queued while the account was offline, for up to maxCatchUp once the
-// session is READY.
-func (s *Session) IsCatchingUp() bool {
-	current := s.conn.Current()
-	return s.conn.CatchingUp.Load() && (current.State != account.Ready || time.Since(current.ConnectedAt) < maxCatchUp)
-}
+// IsCatchingUp reports whether the account is still receiving what WhatsApp queued while it was offline.
+func (s *Session) IsCatchingUp() bool { return s.conn.Offline.IsCatchingUp() }
 
 // Online reports whether the outbox may send, and if so returns the account's number, such as "+549…". The session must be READY and
 // have received the messages that it missed, because one of them may be an opt-out. Online doesn't mark the state as seen by a caller.

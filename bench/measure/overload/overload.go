@@ -4,7 +4,7 @@
 // are multiples of that capacity. Their callers neither wait for earlier responses nor retry, so each waiting send holds a connection.
 // Below about 100,000 open files (ulimit -n), the node's connection limit therefore shapes the result.
 //
-// Phones stay offline, because the emulator shares the machine.
+// A flood of incoming messages comes first. After it, phones stay offline, because the emulator shares the machine.
 package overload
 
 import (
@@ -39,6 +39,9 @@ type Overload struct {
 	Factor         float64       `default:"3" help:"Offered load, as a multiple of the capacity."`
 	For            time.Duration `default:"30s" help:"Duration of the overload."`
 	Burst          time.Duration `default:"10s" help:"Size of the burst, as the time that it takes at full capacity."`
+	Backlog        int           `default:"25" help:"Incoming messages per busy account in the flood."`
+	FloodSample    time.Duration `default:"10s" help:"How long quiet accounts are measured in the flood, which should last longer."`
+	StoreDelay     time.Duration `help:"Time that is added to each round trip to Postgres."`
 	ProbeTimeout   time.Duration `default:"1s" help:"Timeout of a request to /readyz, as in deploy/haproxy.cfg. 0 means none."`
 	MaxConnections int           `default:"250000" help:"--max-connections of the node, which allows at most half of its open files."`
 }
@@ -49,19 +52,20 @@ func (o *Overload) Name() string { return "overload" }
 // About implements [measure.Scenario].
 func (o *Overload) About() string {
 	return "A node is offered three times the texts that it can send: its throughput, memory and readiness, and what quiet accounts wait. " +
-		"Also measures normal load and a burst."
+		"Also measures normal load, a burst, and a flood of incoming messages."
 }
 
 // Run implements [measure.Scenario].
 func (o *Overload) Run(ctx context.Context, env measure.Env, into *report.Scenario) error {
 	size := *o
-	if size.Clientes <= quietAccounts || size.Each < 1 || size.Factor <= 0 {
-		return fmt.Errorf("--overload-clientes must be above %d, and --overload-each and --overload-factor above 0", quietAccounts)
+	if size.Clientes <= quietAccounts || size.Each < 1 || size.Backlog < 1 || size.Factor <= 0 {
+		return fmt.Errorf("--overload-clientes must be above %d, and -each, -backlog and -factor above 0", quietAccounts)
 	}
 	if env.Quick {
 		env.Rounds = 1
 		size.Clientes = min(size.Clientes, 200)
 		size.For = min(size.For, 6*time.Second)
+		size.FloodSample = min(size.FloodSample, 2*time.Second)
 		size.Burst = min(size.Burst, 2*time.Second)
 	}
 
@@ -83,12 +87,13 @@ type trial struct {
 	*testbed.Accounts
 	size     *Overload
 	record   releases.Record
+	quiet    *testbed.Endpoints
 	capacity float64 // texts per second
 }
 
 func (o *Overload) runTrial(ctx context.Context, env measure.Env, store, program string, record releases.Record) (err error) {
 	tb, err := testbed.Start(ctx, env, testbed.Config{
-		Store: store, Nodes: 1, Program: program, Standalone: true,
+		Store: store, Nodes: 1, Program: program, Standalone: true, StoreDelay: o.StoreDelay,
 		NodeArgs: []string{cluster.AllowPrivate, "--max-connections", strconv.Itoa(o.MaxConnections)},
 	})
 	if err != nil {
@@ -98,6 +103,15 @@ func (o *Overload) runTrial(ctx context.Context, env measure.Env, store, program
 
 	t := &trial{size: o, record: record}
 	if t.Accounts, err = tb.NewAccounts(ctx, o.Clientes); err != nil {
+		return err
+	}
+	t.quiet, err = t.NewEndpoints(ctx, quietAccounts)
+	defer t.quiet.CloseReceivers()
+	if err != nil {
+		return err
+	}
+
+	if err := t.measureFlood(ctx); err != nil {
 		return err
 	}
 	if err := tb.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Away, Number: fault.Everyone}); err != nil {
@@ -119,11 +133,6 @@ func (t *trial) measureCapacity(ctx context.Context) (err error) {
 }
 
 func (t *trial) measureOverload(ctx context.Context) error {
-	quiet, err := t.NewEndpoints(ctx, quietAccounts)
-	defer quiet.CloseReceivers()
-	if err != nil {
-		return err
-	}
 	idle, err := t.SettleNodes(ctx)
 	if err != nil {
 		return err
@@ -144,7 +153,7 @@ func (t *trial) measureOverload(ctx context.Context) error {
 		return nil
 	})
 	g.Go(func() (err error) {
-		incoming, err = quiet.MeasureLatency(ctx, sampleRate, d)
+		incoming, err = t.quiet.MeasureLatency(ctx, sampleRate, d)
 		return err
 	})
 	g.Go(func() (err error) {

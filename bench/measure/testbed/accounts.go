@@ -28,6 +28,8 @@ type Accounts struct {
 	// afterAcks, if not nil, is an additional condition to wait for after the acknowledgements. It gets the time at
 	// which the messages were released.
 	afterAcks func(since time.Time) error
+	// afterRelease, if set, is called when the emulator has released the messages that it held back.
+	afterRelease func()
 }
 
 const friends = 20 // the phones that the accounts chat with

@@ -3,6 +3,7 @@ package testbed
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -22,8 +23,21 @@ func (a *Accounts) Receive(ctx context.Context, side Side, n, each int, into *Sa
 	return a.receive(ctx, side, chats, into)
 }
 
+// Flood is like Receive for all of the product's accounts but the first quiet ones. It calls during once the messages are released.
+func (a *Accounts) Flood(ctx context.Context, quiet, each int, during func(), into *Samples) error {
+	chats, err := a.plan(ctx, a.ProductSide(), a.Count, each, a.writerTo)
+	if err != nil {
+		return err
+	}
+
+	clear(chats[:quiet])
+	a.afterRelease = during
+	defer func() { a.afterRelease = nil }()
+	return a.receive(ctx, a.ProductSide(), chats, into)
+}
+
 func (a *Accounts) receive(ctx context.Context, side Side, chats [][]Chat, into *Samples) error {
-	total := len(chats) * len(chats[0])
+	total := len(slices.Concat(chats...))
 	if err := a.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Hold, Number: "*"}); err != nil {
 		return err
 	}
@@ -35,6 +49,9 @@ func (a *Accounts) receive(ctx context.Context, side Side, chats [][]Chat, into 
 	cpu, store, err := CPUDuring([]int{side.PID()}, a.PostgresPIDs(), func() error {
 		if err := a.Emulator.ClearFaults(ctx); err != nil {
 			return err
+		}
+		if a.afterRelease != nil {
+			a.afterRelease()
 		}
 		if since, last, err = a.awaitAcks(ctx, before, total); err != nil || a.afterAcks == nil {
 			return err

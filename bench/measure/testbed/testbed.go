@@ -80,7 +80,7 @@ func Start(ctx context.Context, env measure.Env, cfg Config) (_ *Testbed, err er
 	default:
 		return nil, fmt.Errorf("unsupported database %q: want %s or %s", cfg.Store, cluster.SQLite, cluster.Postgres)
 	}
-	if cfg.StoreDelay > 0 {
+	if cfg.StoreDelay > 0 && cfg.Store == cluster.Postgres {
 		if err := tb.startRelay(ctx, cfg.StoreDelay); err != nil {
 			return nil, err
 		}

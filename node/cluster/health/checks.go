@@ -72,7 +72,7 @@ var rules = []rule{
 	{check: Failing, effect: Report,
 		problem: "work is failing", advice: "Look for that error in its log. If only this node has it, drain the node until it is repaired"},
 	{check: Overload, effect: Report,
-		problem: "overloaded", advice: "Send bulk messages through the outbox, or add CPUs or nodes; check the database's load too"},
+		problem: "overloaded", advice: "If this lasts, add CPUs or nodes; check the database's load too"},
 	{check: Clock, effect: Report,
 		problem: "wrong clock", advice: "Check time synchronization on its machine and the database's"},
 	{check: Flags, effect: Notice,

@@ -7,12 +7,9 @@ import (
 	"session-manager/node/address"
 )
 
-// maxBacklogWait limits how long an event waits for the rest of WhatsApp's offline queue, because the connection may have been lost.
-const maxBacklogWait = time.Minute
-
 // awaitsBacklog reports whether a bot's event has to wait, because WhatsApp's offline queue may still have a person's answer to it.
 func (q *AccountQueue) awaitsBacklog(h *hook, e *account.Event) bool {
-	return h.UnlessBotPaused && mayNeedReply(e) && q.producer != nil && q.producer.IsCatchingUp() && time.Since(e.StoredAt) < maxBacklogWait
+	return h.UnlessBotPaused && mayNeedReply(e) && q.producer != nil && q.producer.IsCatchingUp()
 }
 
 // leftToBot returns the events of one delivery without those that the webhook leaves to a person. hook.wants covers the events that

@@ -22,11 +22,11 @@ func (catchingUp) SetSubscriptions(func(string) bool) {}
 func (p catchingUp) IsCatchingUp() bool { return time.Now().Before(p.until) }
 
 func TestBotWaitsForTheOfflineQueue(t *testing.T) {
-	for _, duration := range []time.Duration{30 * time.Second, time.Hour} {
+	for _, duration := range []time.Duration{30 * time.Second, 5 * time.Minute} {
 		withBot(t, func(t *testing.T, n *node, o *ownedAccount) {
 			o.Inform(catchingUp{time.Now().Add(duration)})
 			o.write("ana", "Open?")
-			time.Sleep(min(duration, maxBacklogWait))
+			time.Sleep(duration)
 			n.wantBursts()
 
 			time.Sleep(10 * time.Second)

@@ -55,6 +55,7 @@ func (a *app) join(ctx context.Context) (err error) {
 		CacheSize: o.Media.Cache, Converters: o.Media.Converters, Transcriber: transcribe.New(o.Media.Transcribe, a.store.Traffic, o.Log),
 		Timing: o.Timing, Log: o.Log, Registerer: a.registry, WebVersion: o.WebVersion, LoginRate: o.StartRate,
 		Versions: a.store.WebVersions, CountMessages: a.countMessages, Node: o.nameInFailures(), Results: a.results,
+		StoreConnections: o.StoreConnections,
 	})
 	return err
 }

@@ -11,17 +11,31 @@ import (
 
 const (
 	overloadInterval = 2 * time.Second
+	// floodMemory is how long a flood of incoming messages explains an overload, which is reported for a while after its end.
+	floodMemory = time.Minute
 	// pendingSendSize is the memory of a waiting send: mostly its goroutine's stack and its connection's buffers.
 	pendingSendSize = 100 << 10
 )
 
-var errOverloaded = errors.New("sends arrive faster than it can send them, so they wait or get SERVER_BUSY")
+var (
+	errOverloaded = errors.New("sends arrive faster than it can send them, so they wait or get SERVER_BUSY; use the outbox for bulk messages")
+	errFlooded    = errors.New("it is storing a flood of incoming messages, as after an outage, so sends wait or get SERVER_BUSY")
+)
 
 // monitorOverload reports whether the node is overloaded, until ctx is done. Moving its accounts would only add to the load.
 func (a *app) monitorOverload(ctx context.Context) {
+	var floodedAt time.Time
 	every(ctx, overloadInterval, func() {
+		if a.engine.IsFlooded() {
+			floodedAt = time.Now()
+		}
+
 		var err error
-		if a.engine.IsOverloaded() {
+		switch {
+		case !a.engine.IsOverloaded():
+		case time.Since(floodedAt) < floodMemory:
+			err = errFlooded
+		default:
 			err = errOverloaded
 		}
 		a.leaser.RecordCheck(health.Overload, time.Now(), err)

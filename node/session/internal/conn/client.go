@@ -44,8 +44,9 @@ func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client
 	closing := make(CloseReason, 1)
 	acks := &receiptAcks{conn: c, waitForStored: hooks.WaitForReceipts}
 	var client *whatsmeow.Client
-	client = whatsmeow.NewClient(device, stanzaLog{log, c.pauseSend, func(n *waBinary.Node) {
+	client = whatsmeow.NewClient(device, stanzaLog{log, c.inspectSent, func(n *waBinary.Node) {
 		closing.Record(n)
+		c.Offline.Received(n)
 		c.rejectUnknown(client, n)
 		c.inspectQueryResult(n)
 		adaptStanza(n)
@@ -57,7 +58,7 @@ func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client
 		}
 	}})
 	ShrinkRecentMessages(client)
-	wrapDevice(device, c.Node, func(saved *wastore.Device) { hooks.DeviceSaved(client, saved.PushName) })
+	wrapDevice(device, c, func(saved *wastore.Device) { hooks.DeviceSaved(client, saved.PushName) })
 	client.SetWebsocketHTTPClient(c.HTTP)
 	client.SetPreLoginHTTPClient(c.HTTP) // used until the device is paired
 	client.SetMediaHTTPClient(c.blobClient())

@@ -29,6 +29,7 @@ type Node struct {
 	PublicURL  string         // base URL of the API, for links in events
 	KeepAlives *KeepAliveSchedule
 	Sends      *sendlimit.Limit
+	Incoming   *sendlimit.Limit
 	Metrics    *metrics.Metrics
 	Results    *tally.Tally   // may be nil
 	Work       sync.WaitGroup // background goroutines, which the engine waits for when it closes
@@ -58,10 +59,11 @@ type Conn struct {
 	LogLimiter lograte.Limiter // suppresses repeated log lines
 	Labels     context.Context // pprof labels for the goroutines that work for the account
 	Events     chan any        // events for the session's run loop
-	CatchingUp atomic.Bool     // WhatsApp is delivering what it queued while the account was offline
-	Unhandled  atomic.Bool     // a message was left for WhatsApp to redeliver on the next connection
+	Offline    OfflineQueue
+	Unhandled  atomic.Bool // a message was left for WhatsApp to redeliver on the next connection
 
 	settings SettingsStore
+	turn     *sendlimit.Turn // of incoming messages
 	ctx      context.Context
 	cancel   context.CancelCauseFunc
 	drained  chan struct{} // closed once the session is stopping and admitted is 0
@@ -98,6 +100,7 @@ func New(node *Node, hold *ownership.Hold, settings SettingsStore, log *slog.Log
 		Node: node, Hold: hold, HTTP: &http.Client{Transport: &proxyTransport{node: node, account: settings}},
 		Log: log.With("cliente", hold.Cliente()), Labels: accountLabels(hold.Cliente().String()), Events: make(chan any, 16),
 		settings: settings, drained: make(chan struct{}), Sends: node.Sends.Account(int64(hold.Cliente())),
+		turn: node.Incoming.Turn(int64(hold.Cliente())),
 	}
 	c.ctx, c.cancel = context.WithCancelCause(hold.Context())
 	c.current.ConnCtx = c.ctx
@@ -135,7 +138,6 @@ func (c *Conn) SetStatus(snapshot account.Snapshot) {
 
 // BeginConnection records the context of a new connection, and the proxy that it will use.
 func (c *Conn) BeginConnection(connCtx context.Context) {
-	c.CatchingUp.Store(false)
 	c.Unhandled.Store(false)
 	proxy := c.Settings().Proxy
 	c.mu.Lock()

@@ -18,21 +18,21 @@ const EmulatorPlatform = "emulator"
 // reason in the same transaction. If the process dies first, WhatsApp rejects the next login for the same reason.
 type retainingContainer struct {
 	wastore.DeviceContainer
-	node  *Node
+	conn  *Conn
 	saved func(device *wastore.Device) // runs on the goroutine that changed the device
 }
 
 // wrapDevice wraps the device's container in a retainingContainer, and the stores whose behavior this package changes, unless they are
 // wrapped already.
-func wrapDevice(device *wastore.Device, node *Node, saved func(*wastore.Device)) {
+func wrapDevice(device *wastore.Device, c *Conn, saved func(*wastore.Device)) {
 	if _, wrapped := device.Container.(retainingContainer); !wrapped {
-		device.Container = retainingContainer{device.Container, node, saved}
+		device.Container = retainingContainer{device.Container, c, saved}
 	}
 	if _, wrapped := device.Contacts.(latestNames); !wrapped && device.Contacts != nil {
 		device.Contacts = latestNames{audienceContacts{device.Contacts}}
 	}
 	if _, wrapped := device.EventBuffer.(audienceGuard); !wrapped && device.EventBuffer != nil {
-		device.EventBuffer = audienceGuard{device.EventBuffer}
+		device.EventBuffer = audienceGuard{turnTaker{device.EventBuffer, c.turn}}
 	}
 	if _, wrapped := device.MsgSecrets.(derivedSecrets); !wrapped && device.MsgSecrets != nil {
 		device.MsgSecrets = derivedSecrets{device.MsgSecrets, device}
@@ -42,14 +42,14 @@ func wrapDevice(device *wastore.Device, node *Node, saved func(*wastore.Device))
 // PutDevice saves the device. The first save may replace the container and the stores, which are then wrapped again.
 func (c retainingContainer) PutDevice(ctx context.Context, device *wastore.Device) error {
 	first := !device.Initialized
-	if first && c.node.Emulator != "" {
+	if first && c.conn.Node.Emulator != "" {
 		device.Platform = EmulatorPlatform
 	}
 
 	err := c.DeviceContainer.PutDevice(ctx, device)
 	c.saved(device)
 	if first { // later saves keep the container, and other goroutines read it by then
-		wrapDevice(device, c.node, c.saved)
+		wrapDevice(device, c.conn, c.saved)
 	}
 	return err
 }

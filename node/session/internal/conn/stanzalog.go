@@ -41,9 +41,12 @@ func (l directionLog) Debugf(msg string, args ...any) {
 	l.Logger.Debugf(msg, args...)
 }
 
-// pauseSend frees the slot of the account's send when a stanza leaves whose response it may wait for. If the stanza was another
-// goroutine's, the send only takes its slot again.
-func (c *Conn) pauseSend(n *waBinary.Node) {
+// inspectSent sees each outgoing stanza. Any stanza ends the turn of an incoming message, because it is usually that message's
+// acknowledgment, or a query for which its handler will wait. A send frees its slot too. If the stanza was another goroutine's, the
+// message finishes without a turn, and the send takes its slot again.
+func (c *Conn) inspectSent(n *waBinary.Node) {
+	c.Offline.Sent(n)
+	c.turn.End()
 	if n.Tag == "message" || n.Tag == "iq" {
 		c.Sends.Pause()
 	}

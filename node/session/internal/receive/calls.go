@@ -117,7 +117,7 @@ func (c *recentCalls) ringingOffline() (list []payload.Call) {
 func (cs *Calls) HandleOffer(
 	connCtx context.Context, client *whatsmeow.Client, call types.BasicCallMeta, video bool, people payload.People,
 ) bool {
-	c := payload.NewCall(call, video, cs.conn.CatchingUp.Load(), people)
+	c := payload.NewCall(call, video, cs.conn.Offline.IsCatchingUp(), people)
 
 	// whatsmeow learns no pair from a call. Without it, the caller's chat couldn't be found by their number.
 	if lid, pn := c.Caller(); !pn.IsEmpty() && lid == call.From.ToNonAD() {
@@ -167,7 +167,7 @@ func (cs *Calls) HandleEnd(connCtx context.Context, call types.BasicCallMeta, ho
 	case errors.Is(err, account.ErrNoCall) && how != payload.CallMissed:
 		return true
 	case errors.Is(err, account.ErrNoCall):
-		known.Call = payload.NewCall(call, false, cs.conn.CatchingUp.Load(), people)
+		known.Call = payload.NewCall(call, false, cs.conn.Offline.IsCatchingUp(), people)
 	case err != nil:
 		return false
 	}

@@ -86,7 +86,7 @@ func (rc *Receiver) nameVotes(ctx context.Context, people payload.People, p *pay
 // can be expected, so the notice counts as the message. If the phone does supply a copy, that replaces it.
 func (rc *Receiver) storeViewOnce(connCtx context.Context, client *whatsmeow.Client, info *types.MessageInfo) bool {
 	notice := &events.Message{Info: *info}
-	a := rc.newArrival(connCtx, client, notice, rc.conn.CatchingUp.Load())
+	a := rc.newArrival(connCtx, client, notice, rc.conn.Offline.IsCatchingUp())
 	a.event = a.payload.DescribeViewOnce()
 	return rc.storeMissedFirst(connCtx, client, notice) && rc.accept(connCtx, a)
 }

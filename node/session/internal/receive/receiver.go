@@ -125,7 +125,7 @@ func (rc *Receiver) storeInChat(connCtx context.Context, client *whatsmeow.Clien
 		return false
 	}
 
-	a := rc.newArrival(connCtx, client, e, rc.conn.CatchingUp.Load() || isLateCopy(e))
+	a := rc.newArrival(connCtx, client, e, rc.conn.Offline.IsCatchingUp() || isLateCopy(e))
 	switch ok := rc.describe(connCtx, a, e, c); {
 	case !ok, a.event == "":
 		return ok
@@ -199,7 +199,7 @@ func (rc *Receiver) HandleUndecryptable(connCtx context.Context, client *whatsme
 	}
 
 	placeholder := &events.Message{Info: e.Info}
-	a := rc.newArrival(connCtx, client, placeholder, rc.conn.CatchingUp.Load())
+	a := rc.newArrival(connCtx, client, placeholder, rc.conn.Offline.IsCatchingUp())
 	a.event = account.EventUndecryptable
 	a.payload.Reason = optout.ReasonNotDecrypted
 	if e.IsUnavailable {
