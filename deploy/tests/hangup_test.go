@@ -25,7 +25,7 @@ func TestProxiesShowThatACallerHungUp(t *testing.T) {
 	_, err = cluster.Pair(ctx, c.Client(), c.Emulator, 51, cluster.NumberOf(51))
 	must(t, err)
 	send := func(t *testing.T, through *cluster.Client, text string) string {
-		sent, _, err := through.SendUntil(ctx, 51, cluster.Message{To: customer, Text: text})
+		sent, err := through.Send(ctx, 51, cluster.Message{To: customer, Text: text})
 		must(t, err)
 		return sent.MessageID
 	}
