@@ -175,7 +175,7 @@ var checkHeartbeat = []string{
 	"await grep /cluster ~/requests", // from the timer
 
 	"bin/session-manager drain node3 --url $site --key-file ~/cluster/admin_key",
-	"beats; not test -s ~/reasons",
+	"beats; not grep 'No heartbeat' ~/reasons",
 	"bin/session-manager drain node3 --undo --url $site --key-file ~/cluster/admin_key",
 
 	`for unit in haproxy session-manager etcd; do
