@@ -113,7 +113,7 @@ func Measure(ctx context.Context, name string, o harness.Options) *harness.Resul
 		if err != nil {
 			return err
 		}
-		err = s.Run(ctx, fx, r)
+		err = fx.Run(ctx, s, r)
 		if err != nil {
 			err = fmt.Errorf("%w\n%s", err, fx.Tails())
 		}

@@ -9,4 +9,6 @@
 //
 // A [Scenario] starts a load with [Fixture.StartUsualLoad], injects its fault, and adds its own figures to the [Result]. It ends with
 // [Fixture.Finish], which stops the load and checks the invariants: no lost or duplicated message, no forked ratchet and no stale row.
+//
+// [Fixture.Run] surrounds every scenario. It checks that "status --check" fails while work keeps failing, and passes after the repair.
 package harness

@@ -41,6 +41,9 @@ type Fixture struct {
 
 	MediaDisks map[string]string // mount points by node name; see Scenario.MediaMB
 
+	outage outage
+	undo   []func(context.Context) error // see OnRepair
+
 	mu       sync.Mutex // guards the fields below
 	errs     []error    // errors of the harness itself
 	notReady int        // sessions that didn't return to READY in time

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"syscall"
 )
 
@@ -58,3 +59,13 @@ func (fx *Fixture) mountMediaDisks(megabytes int) error {
 
 // MakeReadOnly remounts a node's media disk. It fails while a file on it is open for writing.
 func (fx *Fixture) MakeReadOnly(node string) error { return remountReadOnly(fx.MediaDisks[node]) }
+
+// repairDisk undoes MakeReadOnly and FillDisk.
+func repairDisk(dir string) error {
+	ballast, err := filepath.Glob(filepath.Join(dir, "ballast-*"))
+	err = errors.Join(err, remountWritable(dir))
+	for _, file := range ballast {
+		err = errors.Join(err, os.Remove(file))
+	}
+	return err
+}

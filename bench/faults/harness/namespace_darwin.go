@@ -14,4 +14,8 @@ func mountTmpfs(_, _ string) error { return errNeedsLinux }
 
 func detachMount(string) error { return errNeedsLinux }
 
+func bindMount(_, _ string) error { return errNeedsLinux }
+
+func remountWritable(string) error { return errNeedsLinux }
+
 func remountReadOnly(string) error { return errNeedsLinux }

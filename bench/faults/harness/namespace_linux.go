@@ -14,6 +14,12 @@ func mountTmpfs(dir, options string) error { return syscall.Mount("none", dir, "
 
 func detachMount(dir string) error { return syscall.Unmount(dir, syscall.MNT_DETACH) }
 
+func bindMount(source, target string) error {
+	return syscall.Mount(source, target, "", syscall.MS_BIND, "")
+}
+
+func remountWritable(dir string) error { return syscall.Mount("none", dir, "", syscall.MS_REMOUNT, "") }
+
 func remountReadOnly(dir string) error {
 	return syscall.Mount("none", dir, "", syscall.MS_REMOUNT|syscall.MS_RDONLY, "")
 }

@@ -49,6 +49,7 @@ type Scenario struct {
 	EtcdMembers  int     // 0 means 1
 	KeepsHistory bool    // a failed run keeps its directory, even a temporary one
 	MustFail     bool    // shows that the checks can fail, so "all" leaves it out
+	EvictsNoOne  bool    // the run fails if any node counts itself as cut off
 	NodeArgs     func(o Options) []string
 	Configure    func(o Options, c *cluster.Options) error // adjusts the cluster's options
 	Run          func(ctx context.Context, fx *Fixture, r *Result) error

@@ -50,6 +50,9 @@ type Config struct {
 
 	Timeout time.Duration // for all attempts of one send; one minute by default
 	Retry   RetryPolicy   // RetryAfter(25 ms) by default
+
+	// Observe, if set, is called after each attempt to send, possibly concurrently.
+	Observe func(start time.Time, err error)
 }
 
 // RetryPolicy decides whether a failed send is retried, and after which delay.
@@ -184,7 +187,12 @@ func (l *Load) Send(ctx context.Context, m Message) Message {
 
 	request := cluster.Message{To: cmp.Or(m.To, m.Phone), Text: m.Text, Key: strings.ReplaceAll(m.Text, " ", "_")}
 	for {
+		start := time.Now()
 		sent, err := l.config.Client().Send(ctx, m.Account, request)
+		if l.config.Observe != nil {
+			l.config.Observe(start, err)
+		}
+
 		if err == nil {
 			if m.ID, m.Accepted = sent.MessageID, time.Now(); m.ID == "" {
 				m.Err = fmt.Errorf("sending %q: 200 without a message_id", m.Text)

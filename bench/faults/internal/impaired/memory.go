@@ -40,6 +40,8 @@ func shortOfMemory(ctx context.Context, fx *harness.Fixture, r *harness.Result) 
 		return err
 	}
 
+	fx.OnRepair(func(context.Context) error { return os.Remove(filepath.Join(group.dir, "memory.max")) })
+
 	ctx, cancel := context.WithCancelCause(ctx)
 	var enforcer sync.WaitGroup
 	enforcer.Go(func() { cancel(group.enforce(ctx)) })

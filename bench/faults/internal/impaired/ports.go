@@ -55,6 +55,11 @@ func wrongAddress(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 		return err
 	}
 
+	fx.OnRepair(func(ctx context.Context) error {
+		victim.SetExtraArgs()
+		return victim.Restart(ctx)
+	})
+
 	if err := awaitFinding(ctx, fx, r, victim, finding{"peers", []string{"--peer-advertise", unused}}); err != nil {
 		return err
 	}
