@@ -19,7 +19,7 @@ var Scenarios = map[string]harness.Scenario{
 		Configure: withPatroni(asynchronous), Run: underTraffic(adaptive, randomFaults)},
 	"machine-loss": {About: "each of three machines loses power in turn; then a switchover, and all of etcd stops",
 		Defaults: harness.Options{Clientes: 6, Rate: 6, For: time.Minute}, NeedsNetwork: true, KeepsHistory: true,
-		Configure: withPatroni(""), Run: underTraffic(steady, fixedFaults)},
+		Configure: withPatroni(""), Run: underTraffic(steady, fixedFaults), EvictsNoOne: true},
 }
 
 // asynchronous lets Patroni promote a standby that lacks commits.

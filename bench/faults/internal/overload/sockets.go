@@ -93,7 +93,7 @@ func memory(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 		return err
 	}
 	single, err := cluster.Start(ctx, cluster.Options{Nodes: 1, Embedded: true, BinDir: fx.Opts.BinDir, Dir: filepath.Join(fx.Dir(), "alone"),
-		NodeArgs: []string{"--api-keys-file", keys.Path, "--trusted-listen", trusted.Address()}})
+		Emulator: true, NodeArgs: []string{"--api-keys-file", keys.Path, "--trusted-listen", trusted.Address()}})
 	if err != nil {
 		return err
 	}
