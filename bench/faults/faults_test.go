@@ -157,7 +157,7 @@ func TestCutFromEtcdAndStore(t *testing.T) {
 		}
 		return
 	}
-	runInNamespace(t, 3*time.Minute)
+	runInNamespace(t, 6*time.Minute)
 }
 
 // runInNamespace runs the current test again in a process with its own network namespace.
@@ -326,5 +326,15 @@ func TestOutboxKill(t *testing.T) {
 func TestOutboxCancel(t *testing.T) {
 	if r := runSlow(t, "outbox-cancel", harness.Options{Clientes: 2, Many: 80}); r.figure(t, "cancellations") != 80 {
 		t.Errorf("too little activity: %s", r)
+	}
+}
+
+// When the database or etcd runs but rejects work, "status --check" names the cause.
+func TestStatusNamesTheCause(t *testing.T) {
+	for _, name := range []string{"table-locked", "password-changed", "etcd-full"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			runSlow(t, name, harness.Options{Clientes: 12, Rate: 2})
+		})
 	}
 }

@@ -49,6 +49,10 @@ func etcdFull(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 	if err := fillEtcd(ctx, client); err != nil {
 		return err
 	}
+	if err := fx.AwaitTrouble(ctx, r, "space exceeded"); err != nil {
+		return err
+	}
+
 	victim, owned, err := fx.Busiest(ctx)
 	if err != nil {
 		return err
