@@ -63,7 +63,8 @@ func PrepareNamespace(ctx context.Context) error {
 
 // Network is a bridge and the node namespaces attached to it.
 type Network struct {
-	dir string // holds the cluster secret
+	dir     string       // holds the cluster secret
+	stopDNS func() error // nil before ServeDNS
 
 	mu    sync.Mutex // guards hosts
 	hosts map[string]string
@@ -172,7 +173,12 @@ func (n *Network) Others(node string) string {
 
 // close removes the interfaces and namespaces, whose names later scenarios reuse.
 func (n *Network) close() error {
-	errs := []error{os.RemoveAll(n.dir)}
+	var errs []error
+	if n.stopDNS != nil {
+		errs = append(errs, n.stopDNS())
+	}
+
+	errs = append(errs, os.RemoveAll(n.dir))
 	for _, name := range SortedKeys(n.hosts) {
 		// Delete the veth pair first, because the kernel tears down a namespace's interfaces asynchronously.
 		errs = append(errs, command(context.Background(), "", "ip", "link", "del", "to-"+name),

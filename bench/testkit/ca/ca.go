@@ -9,6 +9,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
+	"fmt"
 	"math/big"
 	"net"
 	"os"
@@ -47,6 +48,15 @@ func New(t TB) *Authority {
 	a.write(a.File, "CERTIFICATE", der)
 	return a
 }
+
+// NewIn is like New, for programs that aren't tests. The authority panics if it can't write to a file.
+func NewIn(dir string) *Authority { return New(directory(dir)) }
+
+type directory string
+
+func (directory) Helper()           {}
+func (directory) Fatal(why ...any)  { panic(fmt.Sprint(why...)) }
+func (d directory) TempDir() string { return string(d) }
 
 // Issue writes a certificate for a node on loopback, and its key, to the given files, and returns the serial number. A
 // negative lifetime yields an expired certificate. The default usages are server and client authentication.

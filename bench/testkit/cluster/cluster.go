@@ -161,6 +161,20 @@ func (c *Cluster) AddNode(ctx context.Context) (*Node, error) {
 	return n, runConcurrently(ctx, n.Start)
 }
 
+// AddClone is like AddNode, but the new node gets a copy of the original's data directory, and its name as an extra argument.
+func (c *Cluster) AddClone(ctx context.Context, original *Node) (*Node, error) {
+	n, err := c.newNode()
+	if err != nil {
+		return nil, err
+	}
+	if err := os.CopyFS(n.data, os.DirFS(original.data)); err != nil {
+		return nil, err
+	}
+
+	n.SetExtraArgs("--node-name", original.Name())
+	return n, runConcurrently(ctx, n.Start)
+}
+
 // newProcess creates a process and registers it for Close. A relative program is in BinDir.
 func (c *Cluster) newProcess(name string, at Place, program string, args []string,
 	ready func(context.Context, string) (bool, error),

@@ -27,11 +27,13 @@ func crashLoop(ctx context.Context, fx *harness.Fixture, r *harness.Result) erro
 		fx.AwaitReady(ctx, r)
 
 		restarted = time.Now()
-		if err := victim.Launch(); err != nil {
+		if err := victim.Start(ctx); err != nil {
 			return err
 		}
 	}
+	r.Record("time until the resting node's ready line", time.Since(restarted).Seconds(), "s")
 
+	// Start has waited for the ready line, so the finding shows that the line came during the rest.
 	if err := awaitFinding(ctx, fx, r, victim, finding{"crashes", []string{"3 times in a row", "takes no more accounts"}}); err != nil {
 		return err
 	}

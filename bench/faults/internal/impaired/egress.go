@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"time"
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/faults/harness"
@@ -57,6 +58,17 @@ func egressBlocked(ctx context.Context, fx *harness.Fixture, r *harness.Result) 
 
 	b := blockedEgress{fx, victim, otherThan(fx, victim), owned[0], server.URL, "(node: " + victim.Name() + ")"}
 	if err := errors.Join(b.checkWebhook(ctx), b.checkFiles(ctx)); err != nil {
+		return err
+	}
+
+	stop := everySecond(ctx, func(ctx context.Context, _ int) {
+		start := time.Now()
+		_, err := sendFile(ctx, b.other, b.account, 1000)
+		fx.Observe(start, err)
+	})
+	defer stop()
+
+	if err := awaitFinding(ctx, fx, r, victim, finding{"failing", []string{"file transfers", "502"}}); err != nil {
 		return err
 	}
 	return requireService(ctx, fx, r)

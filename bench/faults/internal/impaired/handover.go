@@ -12,7 +12,7 @@ import (
 	"session-manager/bench/testkit/cluster"
 )
 
-// handoverTime is the threshold from a fault until the node's first account has another owner.
+// handoverTime is the threshold from a fault until the node's first account has another owner, unless Options.For is longer.
 const handoverTime = 75 * time.Second
 
 // finding describes what all nodes must report about the impaired one.
@@ -44,7 +44,7 @@ func runHandover(ctx context.Context, fx *harness.Fixture, r *harness.Result, im
 	if err := awaitOwned(ctx, fx, victim, "the first handover", func(n int) bool { return n < len(owned) }); err != nil {
 		return err
 	}
-	r.AtMost("time until the handover began", time.Since(start).Seconds(), "s", handoverTime.Seconds())
+	r.AtMost("time until the handover began", time.Since(start).Seconds(), "s", max(handoverTime, fx.Opts.For).Seconds())
 
 	if err := awaitOwned(ctx, fx, victim, "the last handover", func(n int) bool { return n == 0 }); err != nil {
 		return err

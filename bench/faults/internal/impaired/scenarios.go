@@ -1,7 +1,11 @@
 // Package impaired has the fault scenarios in which one node keeps running and holds its lease, but only half works.
 package impaired
 
-import "session-manager/bench/faults/harness"
+import (
+	"time"
+
+	"session-manager/bench/faults/harness"
+)
 
 var small = harness.Options{Clientes: 24, Rate: 5}
 
@@ -15,11 +19,25 @@ var Scenarios = map[string]harness.Scenario{
 		Defaults: small, NeedsNetwork: true, Run: gossipBlocked},
 	"wrong-address": {About: "a node restarts and advertises an address that no node can reach; it must get no accounts",
 		Defaults: small, NeedsNetwork: true, Run: wrongAddress},
+	"wrong-mtu": {About: "large packets between a node and the others are lost; its accounts must move",
+		Defaults: small, NeedsNetwork: true, Run: wrongMTU},
+	"certificate-expired": {About: "a node's peer certificate expires; its accounts must move",
+		Defaults: small, Run: certificateExpired},
+	"cloned": {About: "a clone of a node's machine takes its name; the original must fail /readyz",
+		Defaults: small, Run: cloned},
 
 	"address-forbidden": {About: "WhatsApp responds with 403 to one node's address; its accounts must move",
 		Defaults: small, NeedsNetwork: true, Run: addressForbidden},
 	"egress-blocked": {About: "a node can't reach a webhook, a file's URL or the media hosts; the failures must name it",
-		Defaults: small, NeedsNetwork: true, NodeArgs: allowPrivate, Run: egressBlocked},
+		Defaults: small, NeedsNetwork: true, NodeArgs: allowPrivate, Run: egressBlocked, EvictsNoOne: true},
+	"dns-lost": {About: "a node loses DNS while its sockets stay open; its accounts must move",
+		Defaults: small, NeedsNetwork: true, NodeArgs: allowPrivate, Run: dnsLost},
+	"dns-hangs-for-all": {About: "DNS hangs for all nodes; no account may move",
+		Defaults: small, NeedsNetwork: true, NodeArgs: allowPrivate, Run: dnsHangsForAll, EvictsNoOne: true},
+	"tenant-broken": {About: "a tenant's webhook, file URLs and proxy fail; no node may report that as its own fault",
+		Defaults: small, NeedsNetwork: true, NodeArgs: allowPrivate, Run: tenantBroken, EvictsNoOne: true},
+	"store-flapping": {About: "a node loses Postgres for 25 s in every 30; its accounts must move",
+		Defaults: harness.Options{Clientes: 24, Rate: 2, For: 110 * time.Second}, NeedsNetwork: true, Run: storeFlapping},
 
 	"media-full": {About: "another program fills the disk of a node that has a small cache; its accounts must move",
 		Defaults: small, NeedsNetwork: true, MediaMB: mediaMB, Run: mediaFull},

@@ -13,16 +13,9 @@ import (
 	"session-manager/bench/testkit/ca"
 )
 
-// certDir stands in for a testing.TB in ca.New, and keeps the certificates in the cluster's directory.
-type certDir string
-
-func (certDir) Helper()           {}
-func (certDir) Fatal(args ...any) { panic(fmt.Sprint(args...)) } // key generation failed, or the disk is full
-func (c certDir) TempDir() string { return string(c) }
-
 // peerTLS enables TLS between nodes as the operator's guide describes, with a rolling restart for each step.
 func peerTLS(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
-	authority := ca.New(certDir(fx.Dir()))
+	authority := ca.NewIn(fx.Dir())
 	cert, key := filepath.Join(fx.Dir(), "peer-cert.pem"), filepath.Join(fx.Dir(), "peer-key.pem")
 	authority.Issue(cert, key, 24*time.Hour)
 	l := fx.StartUsualLoad(ctx)
