@@ -52,11 +52,13 @@ type rule struct {
 // rules is the table of checks. The order of the first two rows is that of etcd.Member.Lacks in earlier releases.
 var rules = []rule{
 	{check: Store, effect: Leave, patience: lostAfter,
-		problem: "no connection to the database", advice: "Check that the database is running and accepts writes, and the node's network, firewall and DNS"},
+		problem: "unable to write to the database",
+		advice:  "Check that the database is running and accepts writes, and the node's network, firewall and DNS"},
 	{check: WhatsApp, effect: Leave, patience: lostAfter,
 		problem: "no connection to WhatsApp", advice: "Check its network, firewall, DNS and --proxy"},
 	{check: Peers, effect: Leave, patience: PeerProbeInterval, // by then all nodes have published their side
-		problem: "no connection with other nodes", advice: "Check the firewall, and that the flag names an address that all nodes can reach"},
+		problem: "no connection with other nodes",
+		advice:  "Check the firewall, the MTU and any peer certificates, and that the flag names an address that all nodes can reach"},
 	{check: Disk, effect: Leave, patience: lostAfter, isMild: true,
 		problem: "unable to write to its disk", advice: "Free up space or repair the disk (--media-dir, or else --data)"},
 

@@ -96,7 +96,7 @@ func TestRule8CutOffDoesNotFlap(t *testing.T) {
 		if m := published(t, l); time.Since(time.Unix(m.LacksSince, 0)).Round(time.Second) != 50*time.Second {
 			t.Errorf("LacksSince = %v, want 50 s ago", time.Unix(m.LacksSince, 0))
 		}
-		if v := l.Verdict(); !strings.Contains(v.Summary, "no connection to the database since") ||
+		if v := l.Verdict(); !strings.Contains(v.Summary, "unable to write to the database since") ||
 			strings.Contains(v.Summary, errUnreachable.Error()) || !strings.Contains(v.Findings[0].Message, errUnreachable.Error()) {
 			t.Errorf("got %+v, want the cause in the finding, but not in the public summary", v)
 		}

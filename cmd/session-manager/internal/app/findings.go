@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"session-manager/node/cluster/claims"
@@ -93,7 +94,8 @@ func (a *app) troubles() []string {
 		{"master key", a.masterKeyError()}, {"capacity", a.waitingForRoom()},
 		{"etcd", a.redundancy.Report().EtcdRejection}, {"database", a.redundancy.Report().LoginRejection},
 	} {
-		if t.err != nil {
+		isRepeated := func(trouble string) bool { return strings.HasSuffix(trouble, ": "+t.err.Error()) }
+		if t.err != nil && !slices.ContainsFunc(all, isRepeated) {
 			all = append(all, t.what+": "+t.err.Error())
 		}
 	}
