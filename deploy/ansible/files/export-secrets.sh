@@ -6,7 +6,7 @@ dir=$(mktemp -d)
 trap 'rm -r "$dir"' EXIT
 cd "$dir"
 
-cp /etc/session-manager/* /etc/etcd/etcd_* /etc/haproxy/node_ca /etc/haproxy/site.pem .
+for file in /etc/session-manager/* /etc/etcd/etcd_* /etc/haproxy/node_ca /etc/haproxy/site.pem; do cp "$file" .; done # names repeat
 if [ -d /etc/patroni ]; then cp /etc/patroni/patroni_* /etc/patroni/rewind_password /etc/postgresql-common/postgres_* .; fi
 
 bucket=/etc/pgbackrest/conf.d/bucket.conf
