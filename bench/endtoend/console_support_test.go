@@ -86,7 +86,7 @@ func TestConnectionListsOutagesAndPutsTheCodeFirst(t *testing.T) {
 	b.waitNoText("outages", "Ongoing")
 
 	b.confirmCommand("Unlink phone")
-	b.run(chromedp.WaitVisible("#qr"), chromedp.WaitVisible("#expected button:not(.primary)"))
+	b.run(chromedp.WaitVisible("#qr"), chromedp.WaitVisible("#expected input:enabled:not(:checked)"))
 	b.waitScript(`document.querySelector("#qr")?.getBoundingClientRect().bottom < innerHeight`)
 }
 

@@ -25,7 +25,7 @@ func TestRelinkRefusesAnotherNumber(t *testing.T) {
 	b.waitText("details", "Phone last seen")
 
 	f.mustCommand(n, "POST", "/session/logout", c, http.StatusOK)
-	b.run(chromedp.Click("#expected button"))
+	b.run(chromedp.Click("#expected input:enabled"))
 	b.waitText("expected", "can be linked")
 
 	link := f.createLink(n, c)
@@ -43,4 +43,28 @@ func TestRelinkRefusesAnotherNumber(t *testing.T) {
 	_, err := f.Emulator.Scan(waitCtx(t), shop, f.waitLinkStatus(n, link.token(), "qr").QR)
 	f.must(err)
 	b.waitText("notice", "Your WhatsApp is linked")
+}
+
+func TestConsoleProtectsAnAccountThatIsLinkedAgain(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	f := startClusterWith(t, 1, oneNode(cluster.SQLite), "")
+	a := (&outboxFixture{fixture: f, c: f.accounts[0], node: f.runningNode()}).withGaps()
+	a.call("PUT", "/opt-outs/"+f.ana, nil, http.StatusOK, nil)
+	b := f.browse(a.node, "/#/accounts/"+a.c.String()+"/connection")
+
+	b.chooseFromMenu(commands, "Delete account")
+	b.waitScript(`document.querySelector("dialog")?.textContent.includes("could get messages again: 1.")`)
+	b.clickButton("dialog", "Only unlink the phone")
+	b.waitScript(`document.querySelector("dialog")?.textContent.includes("settings are kept")`)
+	b.clickButton("dialog", "Cancel")
+
+	a.unlink()
+	b.waitText("expected", "can be linked")
+	f.waitBody(a.c, "/session/settings", `"expected_phone":"`+a.own)
+
+	b.run(chromedp.Click("#expected input:enabled"))
+	b.run(chromedp.WaitVisible("#expected input:enabled:not(:checked)"), chromedp.Reload())
+	b.run(chromedp.WaitVisible("#expected input:enabled:not(:checked)"))
+	f.waitBody(a.c, "/session/settings", `"expected_phone":null`)
 }

@@ -1,6 +1,7 @@
 package endtoend_test
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -40,7 +41,7 @@ type twin struct {
 // twinChat is a customer, who has the same chat with both accounts. Messages are named by their steps.
 type twinChat struct {
 	name, number string
-	lastAt       time.Time // when the chat's last step ended
+	openedAt     time.Time // when the chat's first step ended
 
 	incoming, outgoing []int
 	questions          []int // the incoming messages that can be edited or deleted
@@ -144,7 +145,7 @@ func (w *twice) both(c *twinChat, what string, do func(a *twin) (string, error))
 		a.inbox(c.number) // waits until the phone has sent its receipts
 		a.waitIdle()
 	}
-	c.lastAt = time.Now()
+	c.openedAt = cmp.Or(c.openedAt, time.Now())
 	return w.step
 }
 

@@ -158,9 +158,13 @@ func (a *twin) readOn(number string, steps []int) error {
 	return a.Emulator.Read(waitCtx(a.t), number, read)
 }
 
-// ownerWrites sends one or two short lines, too late for an automatic reply. A slow machine only makes them later.
+// ownerWrites sends one or two short lines, too late for an automatic reply to the chat's opening line. They often cross a customer's.
 func (w *twice) ownerWrites(c *twinChat) {
-	w.must(testkit.Sleep(waitCtx(w.t), time.Until(c.lastAt.Add(5*time.Second))))
+	w.must(testkit.Sleep(waitCtx(w.t), time.Until(c.openedAt.Add(5*time.Second))))
+	if w.random.IntN(3) > 0 {
+		w.ask(c)
+	}
+
 	for range 1 + w.random.IntN(2) {
 		c.outgoing = append(c.outgoing, w.both(c, "gets an answer from the owner", func(a *twin) (string, error) {
 			return w.Emulator.SendMessage(waitCtx(w.t), a.own, c.number, fmt.Sprint("answer ", w.step))

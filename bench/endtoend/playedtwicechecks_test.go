@@ -63,6 +63,9 @@ func (w *twice) describe(a *twin) (lines []string) {
 
 		var order []int
 		for _, m := range page.Messages {
+			if m.AutoReply != (m.Text == longGreeting) {
+				w.t.Fatalf("%s: %q has auto_reply %v", c.name, m.Text, m.AutoReply)
+			}
 			if m.Edited != nil { // the phone has only the last version
 				m.Text = m.Edited.Text
 			}

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -80,6 +81,7 @@ func TestWorkingDay(t *testing.T) {
 			d := startWorkingDay(t, []string{cluster.SQLite, cluster.Postgres}[seed%2])
 			d.run(rand.New(rand.NewPCG(seed, seed)))
 			d.wantNoNodeImpaired()
+			d.wantLogWithoutPrivateData()
 		})
 	}
 }
@@ -87,7 +89,7 @@ func TestWorkingDay(t *testing.T) {
 func startWorkingDay(t *testing.T, store string) *workingDay {
 	t.Helper()
 	o := oneNode(store)
-	o.NodeArgs = []string{"--account-storage", "1MB", "--store-key-file", createKeyFile(t), startTranscriber(t).flag}
+	o.NodeArgs = []string{"--account-storage", "1MB", "--store-key-file", createKeyFile(t), startTranscriber(t).flag, "--log-level=debug"}
 	f := startForBridge(t, o)
 
 	d := &workingDay{number: cluster.NumberOf(f.c)}
@@ -134,6 +136,24 @@ func (d *workingDay) run(random *rand.Rand) {
 		d.bot.wantTexts(c.number, c.forBot...)
 	}
 	d.wantNoViolations(0)
+}
+
+// wantLogWithoutPrivateData searches the debug log for the day's texts, for phone numbers and LIDs, and for encoded keys.
+func (d *workingDay) wantLogWithoutPrivateData() {
+	log := d.node.Log()
+	if !strings.Contains(log, "<enc type=pkmsg") {
+		d.t.Error("the debug log has no stanzas")
+	}
+
+	const texts = `\b[a-z]{3,}-\d{3}\b|Customer|` + dayGoodbye
+	const numbers = `\b\d{13,15}\b|\d@(lid|s\.|g\.)`
+	const keys = `[0-9a-fA-F]{64}|[\w+/]{43}=|\[(\d+ ){8}`
+	private := regexp.MustCompile(texts + "|" + numbers + "|" + keys)
+	for line := range strings.Lines(log) {
+		if found := private.FindString(line); found != "" {
+			d.t.Fatalf("the debug log has %q in %s", found, line)
+		}
+	}
 }
 
 // text returns a text that no other step uses, not even as a prefix.

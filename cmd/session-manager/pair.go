@@ -125,7 +125,7 @@ func (c *pairCmd) printCode(out io.Writer, drawn string) {
 		drawn = clear + whiteOnBlack + strings.ReplaceAll(drawn, "\n", plain+"\n"+whiteOnBlack) + plain
 	}
 	fmt.Fprintf(out, "%s\nTo link account %d, scan this code in WhatsApp under Settings > Linked devices > Link a device.\n"+
-		"The code refreshes automatically.\n", drawn, c.Cliente)
+		"The code refreshes automatically. If your phone shows an error, scan again.\n", drawn, c.Cliente)
 }
 
 // drawCode renders a QR code as text, with two rows of modules per line. It draws the light modules, which suits a terminal with a

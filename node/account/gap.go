@@ -132,6 +132,11 @@ func (g Gap) Recovers(written time.Time) bool {
 	return g.Covers(written) && g.To.Sub(written) <= MaxMissedAge
 }
 
+// ExpectsChunks reports whether the phone may still send an opt-out from the gap. A phone that pauses soon after the link may continue.
+func (g Gap) ExpectsChunks(now time.Time) bool {
+	return g.State == GapRecovering || g.State == GapIncomplete && !g.HasLoss && now.Sub(g.To) < MaxRecoveryWait
+}
+
 // Outcome returns the state that callers see. A skipped gap has the other states internally, because its opt-outs still apply.
 func (g Gap) Outcome() GapState {
 	if g.Since.IsZero() || !g.Until.IsZero() && g.Resumes.IsZero() && g.State == GapRecovered {

@@ -2,6 +2,7 @@ package account
 
 import (
 	"iter"
+	"strings"
 	"time"
 )
 
@@ -100,6 +101,14 @@ type Send struct {
 	// fields are set only when Event is.
 	Annotations Annotations
 	Chat        [2]string
+}
+
+// CallReplyKeyPrefix begins the idempotency key of the text for a rejected call. A caller's key has no space.
+const CallReplyKeyPrefix = "call "
+
+// EndsQuestion reports whether the send closes its chat's open question. The text for a rejected call isn't part of the conversation.
+func (s *Send) EndsQuestion() bool {
+	return s.EventName == EventSent && !strings.HasPrefix(s.Key, CallReplyKeyPrefix)
 }
 
 // Incoming is an event that WhatsApp delivered, such as a message or a change to one.

@@ -60,7 +60,7 @@ func (r *Reader) Conditions(ctx context.Context, c ownership.Cliente, s account.
 		if err != nil {
 			return conditions, err
 		}
-		conditions.IsOffline = gap.State == account.GapRecovering
+		conditions.IsOffline = gap.ExpectsChunks(conditions.Now)
 	}
 	if conditions.Rules.NewChatsPerDay == 0 {
 		return conditions, nil

@@ -71,6 +71,11 @@ func TestCallEndReasons(t *testing.T) {
 	hangUp := func(who string) func(string) error {
 		return func(id string) error { _, err := fx.emu.HangUp(who, phone.CallRequest{ID: id}); return err }
 	}
+	uncallable := func(id string) error {
+		fx.sendStanza(`{"tag":"call","attrs":{"id":"R","t":"1800000000","from":"` + mine + `:7@s.whatsapp.net"},"content":[{"tag":"reject",
+			"attrs":{"reason":"uncallable","call-id":"` + id + `","call-creator":"` + friend + `@s.whatsapp.net"}}]}`)
+		return hangUp(friend)(id)
+	}
 	var want []string
 	var last string
 	for _, c := range []struct {
@@ -83,6 +88,7 @@ func TestCallEndReasons(t *testing.T) {
 		{"the caller gives up", phone.CallRequest{Seconds: 1}, func(string) error { return nil }, "missed"},
 		{"the phone answers", phone.CallRequest{},
 			func(id string) error { _, err := fx.emu.PickUp(mine, phone.CallRequest{ID: id}); return err }, "answered"},
+		{"another device can't take it", phone.CallRequest{}, uncallable, "missed"},
 		{"the phone declines", phone.CallRequest{}, hangUp(mine), "rejected"},
 		{"rejected through the API", phone.CallRequest{}, reject, "rejected"},
 		{"rejected through the API, and keeps ringing", phone.CallRequest{Web: true}, reject, "rejected"},

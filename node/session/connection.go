@@ -51,6 +51,7 @@ func (s *Session) load(probe bool) lifecycle.Event {
 		s.client, found.Unproven = s.newClient(device), s.stores.Device.NeverLoggedIn()
 		if device.ID != nil && found.Unproven && device.PushName == "" { // linked by the previous owner
 			s.sender.ExpectName()
+			s.limits.ExpectFirstLogin()
 		}
 		s.history.Load(s.state.peek())
 		s.rosters.Reset()
@@ -188,7 +189,7 @@ func (s *Session) connectionEnded(how lifecycle.Ending) lifecycle.Event {
 	if s.state.isStable() {
 		s.conn.LogLimiter.Reset()
 	}
-	return lifecycle.Ended{How: how}
+	return lifecycle.Ended{How: s.withLock(how)}
 }
 
 // newConnContext returns the context for a connection and a function that cancels it. A store failure also cancels it,

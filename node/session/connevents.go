@@ -100,6 +100,7 @@ func (s *Session) translate(event any) lifecycle.Event {
 		s.groups.Reset()
 		s.subjects.MarkOutdated()
 		s.limits.Reset()
+		s.limits.ExpectFirstLogin()
 		s.sender.ExpectName()
 		return lifecycle.Scanned{}
 	case *events.PairError:
@@ -164,6 +165,20 @@ func (s *Session) translate(event any) lifecycle.Event {
 		return lifecycle.Ended{How: lifecycle.Outdated{}}
 	}
 	return nil
+}
+
+// withLock explains the removal of a device during a lock on new chats. WhatsApp does that itself, and another scan doesn't help.
+func (s *Session) withLock(how lifecycle.Ending) lifecycle.Ending {
+	removal, ok := how.(lifecycle.Refused)
+	if !ok || removal.Code != lifecycle.CodeLoggedOut {
+		return how
+	}
+
+	if until, _ := s.limits.LockedUntil(s.conn.Context()); !until.IsZero() { // an unreadable lock leaves the usual reason
+		removal.Err = fmt.Errorf("this device was removed during WhatsApp's lock on new chats, which lasts until %s even if you link again",
+			until.UTC().Format(time.RFC3339))
+	}
+	return removal
 }
 
 func lostEvent(code, text string) lifecycle.Event {

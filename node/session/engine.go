@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	signallog "go.mau.fi/libsignal/logger"
 	"go.mau.fi/whatsmeow"
+	"go.mau.fi/whatsmeow/proto/waCompanionReg"
 	wastore "go.mau.fi/whatsmeow/store"
 
 	"session-manager/node/account"
@@ -33,6 +34,7 @@ import (
 	"session-manager/node/session/internal/lookup"
 	"session-manager/node/session/internal/media"
 	"session-manager/node/session/internal/metrics"
+	"session-manager/node/session/internal/receive"
 	"session-manager/node/session/internal/send"
 	"session-manager/node/session/webversion"
 )
@@ -82,6 +84,7 @@ type Engine struct {
 
 	// State that all sessions share.
 	node       *conn.Node
+	greetings  receive.Greetings
 	numbers    *lookup.Cache
 	pictures   *contacts.PictureCache
 	appSync    *appsync.Shared
@@ -101,7 +104,7 @@ type Engine struct {
 	lookupFailed bool // the last version lookup failed
 }
 
-var silenceSignalLog sync.Once
+var configureLibraries sync.Once
 
 // NewEngine returns an engine and starts looking up the WhatsApp Web version. It writes whatsmeow's global variables
 // only if they change, because sessions of an earlier engine may be reading them.
@@ -149,7 +152,10 @@ func NewEngine(cfg Config) (*Engine, error) {
 	if wastore.DeviceProps.GetOs() != cfg.DeviceName {
 		wastore.DeviceProps.Os = &cfg.DeviceName
 	}
-	silenceSignalLog.Do(func() {
+	configureLibraries.Do(func() {
+		// For whatsmeow's default, UNKNOWN, phones reportedly show "Other device" instead of the name.
+		wastore.DeviceProps.PlatformType = waCompanionReg.DeviceProps_CHROME.Enum()
+
 		var silent signallog.Loggable = conn.SilentSignalLog{}
 		signallog.Setup(&silent)
 	})

@@ -85,13 +85,14 @@ func (s *Session) handleEvent(client *whatsmeow.Client, event any) (ok bool) {
 		s.calls.HandleCaughtUp(connCtx, client)
 		s.contacts.HandleCaughtUp(connCtx)
 	case *events.Connected:
+		s.limits.HandleLogin(connCtx)
 		s.presence.Announce(connCtx, client)
 		s.presence.Subscribe(connCtx, client)
 		s.conn.Post(event)
 		s.history.Resume()
 		s.appSync.ScheduleSync(connCtx, client)
 	case *events.PairPasskeyRequest, *events.PairPasskeyConfirmation, *events.PairPasskeyError,
-		*events.QR, *events.PairSuccess, *events.PairError, *events.ManualLoginReconnect,
+		*events.QR, *events.PairSuccess, *events.PairError,
 		*events.Disconnected, *events.LoggedOut, *events.StreamReplaced,
 		*events.TemporaryBan, *events.ClientOutdated, *events.ConnectFailure, *events.StreamError,
 		*events.CATRefreshError:
@@ -151,7 +152,7 @@ func (s *Session) handleNotification(connCtx context.Context, client *whatsmeow.
 	case *events.CallAccept: // also sent when another member accepts a group call
 		return !s.conn.IsOwn(e.From) || s.calls.HandleEnd(connCtx, e.BasicCallMeta, payload.CallAnswered, people)
 	case *events.CallReject:
-		return !s.conn.IsOwn(e.From) || s.calls.HandleEnd(connCtx, e.BasicCallMeta, payload.CallRejected, people)
+		return !s.conn.IsOwn(e.From) || receive.KeepsRinging(e) || s.calls.HandleEnd(connCtx, e.BasicCallMeta, payload.CallRejected, people)
 	case *events.NotifyAccountReachoutTimelock:
 		return s.limits.HandleLock(connCtx, e)
 	case *events.Picture:

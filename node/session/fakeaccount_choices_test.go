@@ -12,7 +12,7 @@ import (
 // updateQuestion replaces the chat's open question after a send. The caller must hold mu.
 
 func (acct *fakeAccount) updateQuestion(send *account.Send) {
-	if send.EventName != account.EventSent {
+	if !send.EndsQuestion() {
 		return
 	}
 	for _, address := range send.Chat {

@@ -23,13 +23,17 @@ func TestGapEndsWhenThePhoneIsSilent(t *testing.T) {
 		})
 	}
 
-	fx.eventually("the outbox to resume", func() bool { _, ok := s.Online(); return ok })
-	wantGap(account.GapIncomplete, 0)
+	fx.shareRecent(50, oldChat(friend, oldText("Z", "early", time.Now().AddDate(0, 0, -5))))
+	wantGap(account.GapIncomplete, 1)
+	if _, ok := s.Online(); ok {
+		t.Error("the outbox has resumed, although the phone may still send an opt-out")
+	}
 
 	fx.shareRecent(100, oldChat(friend, oldText("A", "late", time.Now().AddDate(0, 0, -6))))
-	wantGap(account.GapRecovered, 1)
+	wantGap(account.GapRecovered, 2)
+	fx.waitOutbox(s)
 
 	fx.shareRecent(100, oldChat(friend, oldText("B", "stop", time.Now().AddDate(0, 0, -8))))
-	wantGap(account.GapIncomplete, 1)
+	wantGap(account.GapIncomplete, 2)
 	fx.wantOptOuts(acct, 1, 1, 0)
 }

@@ -126,7 +126,7 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 	})
 	s.receiver = receive.New(c, receive.Config{
 		Store: stores.Incoming, Reads: stores.Chats, Timers: timers, Subjects: s.subjects, Media: s.media, OptOuts: s.optOuts, Sender: s.sender,
-		BotPauses: s.botPauses,
+		BotPauses: s.botPauses, Greetings: &e.greetings,
 	})
 	s.calls = receive.NewCalls(c, stores.Calls, s.sender)
 	s.requester = history.NewRequester(c, history.RequesterConfig{

@@ -9,7 +9,7 @@ import (
 	"session-manager/node/store/storetest"
 )
 
-func TestChatLimitsLastAsLongAsTheirDevice(t *testing.T) {
+func TestChatLimitsLastAsLongAsTheirNumber(t *testing.T) {
 	t.Parallel()
 	storetest.OnBoth(t, func(t *testing.T, url string) {
 		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
@@ -32,10 +32,14 @@ func TestChatLimitsLastAsLongAsTheirDevice(t *testing.T) {
 			a.Restrictions.PutChatLimit(ctx, account.ChatPause, pause))
 		a, _, _ = storetest.PairedAccount(t, s, 5, 11, "5491100000001")
 		expect("after a takeover", lock, quota, pause)
+		must(a.Purge.Unlink(ctx, account.Restriction{}))
+		storetest.Exec(t, s, "UPDATE clientes SET chats_limited_jid = '5491100000001:99@s.whatsapp.net'") // test devices have the same JID
+		a, _, _ = storetest.PairedAccount(t, s, 5, 12, "5491100000001")
+		expect("after another link", lock, quota, pause)
 		must(a.Restrictions.PutChatLimit(ctx, account.ChatLock, none))
 		expect("after the lock was lifted", none, quota, pause)
 		must(a.Purge.Unlink(ctx, account.Restriction{}))
-		a, _, _ = storetest.PairedAccount(t, s, 5, 12, "5491100000002")
+		a, _, _ = storetest.PairedAccount(t, s, 5, 13, "5491100000002")
 		expect("with another number", none, none, none)
 		must(a.Restrictions.PutChatLimit(ctx, account.ChatLock, lock))
 		expect("after the new number was locked", lock, none, none)

@@ -24,6 +24,7 @@ const (
 	LoseAck  = "lose_ack" // messages are delivered, but not acknowledged
 	Fail     = "fail"     // logins get <failure> with Code
 	Away     = "away"     // phones process and acknowledge nothing until the fault ends
+	HangUp   = "hang_up"  // after a scan, the socket closes directly behind the 515
 
 	Reachout    = "reachout"     // messages without the recipient's privacy token get 463; ForMS makes it a time lock
 	Quota       = "quota"        // new chats beyond Chats get Code (default 475); ForMS is the rest of the cycle
@@ -150,7 +151,7 @@ func (f Fault) Replaces(old Fault) bool {
 // Validate checks the fields that the fault's kind uses. The server checks the number.
 func (f Fault) Validate() error {
 	switch f.Kind {
-	case Drop, Delay, Refuse, Outdated, Deaf, Hold, LoseAck, Away, DupAck, Lookup, Reachout, Swallow, Privacy:
+	case Drop, Delay, Refuse, Outdated, Deaf, Hold, LoseAck, Away, DupAck, Lookup, Reachout, Swallow, Privacy, HangUp:
 	case Forbid:
 		if _, err := netip.ParseAddr(f.Source); err != nil || f.Number != Everyone {
 			return errors.New("forbid: want an IP address as source, and no number")
@@ -194,7 +195,7 @@ func (f Fault) Validate() error {
 		}
 	default:
 		return fmt.Errorf("fault kind %q: want drop, delay, refuse, forbid, ban, outdated, deaf, hold, lose_ack, away, fail, nack, dup_ack, "+
-			"stream_error, lookup, iq, media, reachout, quota, buttons, swallow, privacy or retired", f.Kind)
+			"stream_error, lookup, iq, media, reachout, quota, buttons, swallow, privacy, hang_up or retired", f.Kind)
 	}
 	if f.ForMS < 0 || f.DelayMS < 0 || f.Count < 0 || f.Every < 0 || f.Backoff < 0 {
 		return errors.New("for_ms, delay_ms, count, every and backoff cannot be negative")

@@ -7,6 +7,7 @@ import (
 
 	"go.mau.fi/whatsmeow/types"
 
+	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/socket"
 	"session-manager/bench/emulator/stanza"
@@ -144,6 +145,9 @@ func (c *Companion) Link(ctx context.Context, phone Person, secret []byte) (stri
 	s := c.s
 	s.mu.Lock()
 	c.p.scanned = true
+	if s.faults.Find(fault.HangUp, phone.Number) != nil {
+		c.p.conn.SkipLinger()
+	}
 	d, err := s.accounts[phone.Number].newDeviceLocked(s.referee, c.p.noise, c.p.keys)
 	s.mu.Unlock()
 	if err != nil {

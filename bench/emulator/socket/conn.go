@@ -64,6 +64,7 @@ type Conn struct {
 	queue   []outgoing
 	writing bool
 	closing bool // close after the queue is written
+	abrupt  bool // see SkipLinger
 	restart bool // Restart was queued
 }
 

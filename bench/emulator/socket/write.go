@@ -42,6 +42,13 @@ func (c *Conn) Finish() {
 	c.startLocked()
 }
 
+// SkipLinger makes Finish close the socket directly behind the last stanza.
+func (c *Conn) SkipLinger() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.abrupt = true
+}
+
 func (c *Conn) startLocked() {
 	if !c.writing {
 		c.writing = true
@@ -56,9 +63,9 @@ func (c *Conn) drain() {
 			c.queue = nil
 			c.writing = false
 			closing, timeout := c.closing, lingerTimeout
-			if c.restart {
+			if c.restart && !c.abrupt {
 				timeout = restartTimeout
-			} else if c.host.NoLinger {
+			} else if c.host.NoLinger || c.abrupt {
 				timeout = 0
 			}
 			c.mu.Unlock()

@@ -40,7 +40,7 @@ func (r *Restrictions) EndQuarantine(ctx context.Context) error {
 	return err
 }
 
-// ChatLimits returns the stored limits on the account's new chats. It ignores those of a previously linked device.
+// ChatLimits returns the stored limits on the account's new chats. It ignores those of a previously linked number.
 func (r *Restrictions) ChatLimits(ctx context.Context) (account.ChatLimits, error) {
 	return fence.Read(ctx, r.guard, func(ctx context.Context) (account.ChatLimits, error) {
 		var locked, capped, paused int64

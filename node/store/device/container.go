@@ -109,11 +109,12 @@ func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error
 		}
 
 		// The row may have been deleted since the raise: see purge.Eraser.DeleteUnpaired. Pairing an account whose
-		// deletion hasn't finished cancels that deletion.
+		// deletion hasn't finished cancels that deletion. Limits on new chats pass to the next device of their number.
 		_, err = c.guard.DB.Exec(ctx, `INSERT INTO clientes (cliente, jid, created_at, paired) VALUES ($1, $2, $3, true)
 			ON CONFLICT (cliente) DO UPDATE SET jid = excluded.jid, paired = true, restriction = 0,
+				chats_limited_jid = CASE WHEN clientes.chats_limited_jid LIKE $4 THEN excluded.jid ELSE clientes.chats_limited_jid END,
 				desired = CASE WHEN clientes.desired = 'deleted' THEN 'running' ELSE clientes.desired END`,
-			int64(c.guard.Hold.Cliente()), device.ID.String(), database.Micros(time.Now()))
+			int64(c.guard.Hold.Cliente()), device.ID.String(), database.Micros(time.Now()), device.ID.User+":%")
 		if err != nil {
 			return err
 		}

@@ -104,7 +104,7 @@ func (qs *Questions) mayHaveQuestion(chat address.Chat) bool {
 // RecordSend updates a chat's question for a message that is about to be sent: it closes the old one, and opens a new
 // one if the message offers choices.
 func (qs *Questions) RecordSend(ctx context.Context, send *account.Send) error {
-	if send.Chat[0] == "" || send.EventName != account.EventSent {
+	if send.Chat[0] == "" || !send.EndsQuestion() {
 		return nil
 	}
 	if err := qs.EndQuestion(ctx, send.Chat[:]...); err != nil || send.Annotations.Choices == nil {

@@ -61,11 +61,13 @@ func (t *Tracker) recordReport(report Report) {
 	}
 }
 
-// recordLock caches a lock that WhatsApp has announced.
+// recordLock caches a lock that WhatsApp has announced or confirmed.
 func (t *Tracker) recordLock(lock account.Lock) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.report.Lock, t.announcedAt = &lock, time.Now()
+	t.report.Lock = &lock
+	t.announcedAt = time.Now()
+	t.lockCheckedAt = t.announcedAt
 }
 
 // Reset discards everything that is cached. Call it when a device is linked or unlinked.

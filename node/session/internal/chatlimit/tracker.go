@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"maps"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"go.mau.fi/whatsmeow/types/events"
@@ -42,19 +43,22 @@ type Tracker struct {
 	store  Store
 	events EventStore
 
-	queries singleflight.Group // queries for the limits, keyed by their cause
+	queries     singleflight.Group // queries for the limits, keyed by their cause
+	rechecking  chan struct{}      // capacity 1; held by CheckLock, so that concurrent messages wait for one query
+	isNewDevice atomic.Bool
 
-	mu          sync.Mutex          // guards the caches, below; see cache.go
-	stored      *account.ChatLimits // nil if the store must be read
-	generation  int                 // grows whenever stored is dropped, so that a read in flight doesn't restore it
-	report      Report
-	announcedAt time.Time // when WhatsApp last announced a change of the lock
-	resetAt     time.Time
+	mu            sync.Mutex          // guards the caches, below; see cache.go
+	stored        *account.ChatLimits // nil if the store must be read
+	generation    int                 // grows whenever stored is dropped, so that a read in flight doesn't restore it
+	report        Report
+	announcedAt   time.Time // when WhatsApp last announced a change of the lock
+	lockCheckedAt time.Time
+	resetAt       time.Time
 }
 
 // NewTracker returns the Tracker of an account.
 func NewTracker(c *conn.Conn, store Store, events EventStore) *Tracker {
-	return &Tracker{conn: c, store: store, events: events}
+	return &Tracker{conn: c, store: store, events: events, rechecking: make(chan struct{}, 1)}
 }
 
 const (
@@ -155,6 +159,11 @@ func (t *Tracker) limitsEnd(ctx context.Context, code int) (time.Time, error) {
 // limits. It also returns an error if a query got no response.
 func (t *Tracker) refreshLimits(known account.ChatLimits, code int) (account.ChatLimits, error) {
 	changes, err := t.queryLimits(code)
+	return t.storeChanges(known, changes...), err
+}
+
+// storeChanges stores the limits that differ from the known ones, and returns all limits.
+func (t *Tracker) storeChanges(known account.ChatLimits, changes ...limitChange) account.ChatLimits {
 	now := time.Now()
 	limits := maps.Clone(known)
 	for _, c := range changes {
@@ -170,11 +179,11 @@ func (t *Tracker) refreshLimits(known account.ChatLimits, code int) (account.Cha
 			t.conn.Log.Warn("storing a limit on new chats failed", "err", err)
 		}
 	}
-	return limits, err
+	return limits
 }
 
-// queryLimits sends both queries and returns their results. It doesn't report the end of a lock, because WhatsApp
-// announces that. It returns no error if WhatsApp rejects a query, for example after retiring its ID, because a retry
+// queryLimits sends both queries and returns their results. It doesn't report the end of a lock, which is left to
+// CheckLock. It returns no error if WhatsApp rejects a query, for example after retiring its ID, because a retry
 // wouldn't help.
 func (t *Tracker) queryLimits(code int) (changes []limitChange, err error) {
 	ctx, cancel := context.WithTimeout(t.conn.Context(), limitsTimeout)

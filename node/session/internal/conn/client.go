@@ -45,7 +45,9 @@ func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client
 	acks := &receiptAcks{conn: c, waitForStored: hooks.WaitForReceipts}
 	var client *whatsmeow.Client
 	client = whatsmeow.NewClient(device, stanzaLog{log, c.inspectSent, func(n *waBinary.Node) {
+		c.logShape("received a stanza", n)
 		closing.Record(n)
+		c.reportRestart(n)
 		c.Offline.Received(n)
 		c.rejectUnknown(client, n)
 		c.inspectQueryResult(n)

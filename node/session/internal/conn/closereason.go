@@ -57,6 +57,17 @@ func (r CloseReason) Await() any {
 	}
 }
 
+// reportRestart tells the session about a 515 as soon as it arrives. After a scan, whatsmeow expects the socket to close, so if it drops
+// the stanza, it reports nothing at all. The session ignores whatsmeow's own event.
+func (c *Conn) reportRestart(n *waBinary.Node) {
+	if n.Tag != "stream:error" {
+		return
+	}
+	if event, ok := streamErrorEvent(n).(*events.ManualLoginReconnect); ok {
+		c.TryPost(event)
+	}
+}
+
 // streamErrorEvent returns the event that whatsmeow emits for a <stream:error>, or nil if it emits none.
 func streamErrorEvent(n *waBinary.Node) any {
 	code := n.AttrGetter().OptionalString("code")

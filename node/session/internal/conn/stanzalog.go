@@ -45,6 +45,7 @@ func (l directionLog) Debugf(msg string, args ...any) {
 // acknowledgment, or a query for which its handler will wait. A send frees its slot too. If the stanza was another goroutine's, the
 // message finishes without a turn, and the send takes its slot again.
 func (c *Conn) inspectSent(n *waBinary.Node) {
+	c.logShape("sent a stanza", n)
 	c.Offline.Sent(n)
 	c.turn.End()
 	if n.Tag == "message" || n.Tag == "iq" {

@@ -91,7 +91,7 @@ func (im *Importer) loadRecovery(connCtx context.Context, client *whatsmeow.Clie
 		missed:   im.receiver.NewMissed(client, gap),
 		incoming: make(map[types.JID]int), sequence: sequence, beganAt: time.Now(), readAt: time.Now(),
 	}
-	if gap.State != account.GapRecovering {
+	if !gap.ExpectsChunks(time.Now()) {
 		im.releaseOutbox(connCtx)
 	}
 	return nil
@@ -228,7 +228,9 @@ func (im *Importer) endRecovery(ctx context.Context, client *whatsmeow.Client) e
 		return err
 	}
 	r.gap = ended
-	im.releaseOutbox(r.connCtx)
+	if r.hasAll() { // otherwise the outbox waits for the rest, up to account.MaxRecoveryWait
+		im.releaseOutbox(r.connCtx)
+	}
 
 	slices.SortFunc(r.held, func(a, b *importedChunk) int { return bytes.Compare(a.key, b.key) })
 	for len(r.held) > 0 {

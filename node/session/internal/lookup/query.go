@@ -85,6 +85,10 @@ func Read(resp *waBinary.Node, numbers []string) (map[string]Result, error) {
 		}
 		// Rows come in any order, and may give another address than the query did.
 		requested, _, _ := strings.Cut(text(&contact), "@")
+		if len(numbers) == 1 && len(list.GetChildren()) == 1 { // the row may have another form of the number, or none
+			requested = numbers[0]
+		}
+
 		var res Result
 		if requested = strings.TrimPrefix(requested, "+"); contact.AttrGetter().OptionalString("type") == "in" {
 			res.Registration = parsePerson(&user, requested)

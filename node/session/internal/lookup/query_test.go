@@ -85,3 +85,16 @@ func TestThrottledNamesQueryStartsTheBackoff(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyRowAnswersAQueryForOneNumber(t *testing.T) {
+	const asked = "541155550001"
+	pn := types.NewJID("5491155550001", types.DefaultUserServer)
+	for kind, want := range map[string]string{"in": pn.User, "out": ""} {
+		for _, echoed := range []string{"", "+" + pn.User} {
+			found, err := Read(response(nil, []node{row(echoed, kind, attrs{"jid": pn})}), []string{asked})
+			if err != nil || found[asked].Phone != want {
+				t.Errorf("a row of type %s for %q: got %+v, %v", kind, echoed, found, err)
+			}
+		}
+	}
+}

@@ -1,5 +1,5 @@
 // Package newchat decides whether a message may start a chat. It enforces the setting new_chats_per_day for all messages, and WhatsApp's
-// limits, which package chatlimit tracks, for those from the outbox.
+// limits, which package chatlimit tracks, for those from the outbox. A lock applies to direct sends too.
 package newchat
 
 import (
@@ -31,7 +31,7 @@ type Store interface {
 	DeleteNewChat(ctx context.Context, jids address.Chat) error
 }
 
-// Gate limits the new chats of one account. It never queries WhatsApp, and is safe for concurrent use.
+// Gate limits the new chats of one account. Only CheckLock queries WhatsApp. It is safe for concurrent use.
 type Gate struct {
 	conn       *conn.Conn
 	store      Store
@@ -50,6 +50,22 @@ func NewGate(c *conn.Conn, store Store, limits *chatlimit.Tracker, recipients *r
 func (g *Gate) Check(ctx context.Context, to types.JID, fromOutbox bool) error {
 	_, err := g.check(ctx, to, fromOutbox)
 	return err
+}
+
+// CheckLock applies chatlimit.Tracker.CheckLock to a message that would certainly start a chat.
+func (g *Gate) CheckLock(ctx context.Context, to types.JID) (isTrial bool, err error) {
+	if until, err := g.limits.LockedUntil(ctx); err != nil || until.IsZero() {
+		return false, err
+	}
+
+	person, err := g.recipients.Addresses(ctx, to)
+	if err != nil {
+		return false, err
+	}
+	if isNew, err := g.isNew(ctx, person); err != nil || !isNew {
+		return false, err
+	}
+	return g.limits.CheckLock(ctx)
 }
 
 // Reserve is like Check, but also counts the chat. It returns the addresses to pass to Release, or nil if it has counted nothing.

@@ -2,59 +2,75 @@ package receive
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/ownership"
 )
 
-// WhatsApp Business sends greetings and away messages from the phone, without a marker. Only their speed shows that no person wrote them:
+// WhatsApp Business sends greetings and away messages from the phone, without a marker. Their speed shows that no person wrote them, but
+// only at the start of a conversation, because people's lines cross afterward:
 //
 //	18:00:00  customer  Are you open?
 //	18:00:05  phone     We are closed. Our hours are 9 to 6, Monday to Friday.   automatic: too long to type in that time
-//	18:20:00  phone     Hi!
-//	18:20:02  phone     How many?                                                a person's second line
+//	18:20:00  customer  I need some cakes.
+//	18:20:01  phone     Hi! How can I help?                                      a person, who was already typing
 const (
 	autoReplyDelay     = 3 * time.Second
-	slowAutoReplyDelay = 15 * time.Second // for a long text after a quiet period, when the phone may have been asleep
+	slowAutoReplyDelay = 15 * time.Second // for a long text, when the phone may have been asleep
 	longText           = 40               // characters
-	quietPeriod        = time.Hour
-	typingPeriod       = 10 * time.Second // for this long after a person's line, a short text is theirs too
+	quietPeriod        = time.Hour        // ends a conversation
 )
 
-// isAutoReply reports whether a line that follows the earlier ones is a greeting or an away message.
-func isAutoReply(earlier transcript, reply line) bool {
+// mayBeAutomatic reports whether a line is a text from the phone, in a chat in which the owner isn't writing.
+func mayBeAutomatic(earlier transcript, reply line) bool {
+	return reply.author == byOwner && reply.length > 0 && reply.at.Sub(earlier.last(byOwner).at) >= quietPeriod
+}
+
+// isTooQuickForAPerson reports whether a reply directly follows the line that has opened the conversation.
+func isTooQuickForAPerson(earlier transcript, reply line) bool {
+	opening := earlier.opening(byCustomer, byAPI, byOwner, byAutoReply, byBroadcast, byCallReply)
+	delay := reply.at.Sub(opening.at)
 	isLong := reply.length >= longText
-	if reply.author != byOwner || reply.length == 0 || !isLong && reply.at.Sub(earlier.last(byOwner).at) < typingPeriod {
+
+	switch {
+	case opening.author == byBroadcast: // the owner is at the phone
 		return false
+	case !isLong && !earlier.last(byAutoReply).at.Before(opening.at): // only an away message follows a greeting
+		return false
+	case isLong && opening.author == byCustomer:
+		return delay <= slowAutoReplyDelay
 	}
+	return delay <= autoReplyDelay
+}
 
-	// The cause is a customer's message, or one that opens the chat. A bot's reply or a greeting may come in between.
-	for i, l := range slices.Backward(earlier) {
-		delay := reply.at.Sub(l.at)
-		silenceOf := func(authors ...author) time.Duration { return l.at.Sub(earlier[:i].last(authors...).at) }
+// isAutoReply reports whether a line that follows the earlier ones is a greeting or an away message.
+func (g *Greetings) isAutoReply(c ownership.Cliente, earlier transcript, reply line) bool {
+	return mayBeAutomatic(earlier, reply) && (isTooQuickForAPerson(earlier, reply) || g.knows(c, reply.text))
+}
 
-		switch {
-		case l.author == byOwner, l.author == byAutoReply && !isLong:
-			return false
-		case l.author == byCustomer && isLong && silenceOf(byOwner, byAPI) >= quietPeriod:
-			return delay <= slowAutoReplyDelay
-		case l.author == byCustomer, l.author == byAPI && silenceOf(byCustomer) >= account.ReplyWindow:
-			return delay <= autoReplyDelay
-		}
+// observe learns a text that follows the first line of a customer, or of the API, within autoReplyDelay. That includes the away message
+// for an answer to a reminder, whose speed proves too little in a single chat.
+func (g *Greetings) observe(c ownership.Cliente, chat string, earlier transcript, reply line) {
+	delay := min(reply.at.Sub(earlier.opening(byCustomer).at), reply.at.Sub(earlier.opening(byCustomer, byAPI).at))
+	if mayBeAutomatic(earlier, reply) && reply.length >= minGreeting && delay <= autoReplyDelay {
+		g.add(c, reply.text, hashOf(chat))
 	}
-	return false
 }
 
 // markAutoReply sets the field by which all readers tell an automatic reply from a person's answer.
 func (rc *Receiver) markAutoReply(ctx context.Context, a *arrival) bool {
-	if a.event != account.EventSent || a.payload.Group || a.payload.Broadcast {
+	isFromPhone := a.info.Sender.Device == 0 // linked devices send no greetings
+	if a.event != account.EventSent || a.payload.Group || a.payload.Broadcast || !isFromPhone {
 		return true
 	}
-	if err := rc.readEarlier(ctx, a, account.ReplyWindow); err != nil {
+	if err := rc.readEarlier(ctx, a, quietPeriod+slowAutoReplyDelay); err != nil {
 		return rc.conn.Persist(func() error { return err })
 	}
 
-	a.payload.AutoReply = isAutoReply(a.earlier, rc.newLine(a.info.Timestamp, &a.payload))
+	c := rc.conn.Hold.Cliente()
+	reply := rc.newLine(a.info.Timestamp, &a.payload)
+	a.payload.AutoReply = rc.greetings.isAutoReply(c, a.earlier, reply)
+	rc.greetings.observe(c, a.payload.Chat, a.earlier, reply)
 	return true
 }

@@ -103,5 +103,5 @@ func replyKey(c *payload.Call, hour int64) string {
 	if lid.IsEmpty() {
 		lid = pn
 	}
-	return fmt.Sprintf("call %x %d", sha256.Sum256([]byte(lid.User)), hour)
+	return fmt.Sprintf("%s%x %d", account.CallReplyKeyPrefix, sha256.Sum256([]byte(lid.User)), hour)
 }

@@ -8,6 +8,7 @@ import (
 
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/types"
+	"go.mau.fi/whatsmeow/types/events"
 
 	"session-manager/node/account"
 	"session-manager/node/payload"
@@ -223,4 +224,11 @@ func ParseCallEnd(reason string) payload.CallEnd {
 		return payload.CallRejected
 	}
 	return payload.CallMissed
+}
+
+// KeepsRinging reports whether a rejection says only that one device can't take the call, with a reason such as "uncallable". Nobody has
+// declined the call, and the phone may still answer it.
+func KeepsRinging(e *events.CallReject) bool {
+	reason := e.Data.AttrGetter().OptionalString("reason")
+	return reason != "" && reason != "declined"
 }

@@ -52,7 +52,7 @@ func (ms *Missed) storeChat(ctx context.Context, chat address.Chat, held []heldM
 	for i, l := range c.lines {
 		c.places[l.id] = i
 		switch {
-		case isAutoReply(c.lines[:i], l):
+		case ms.receiver.greetings.isAutoReply(ms.receiver.conn.Hold.Cliente(), c.lines[:i], l):
 			c.lines[i].author = byAutoReply
 		case l.author == byOwner:
 			c.answered = i + 1
@@ -89,7 +89,7 @@ func (c *missedChat) markReadOnPhone(ctx context.Context, chat address.Chat, hel
 
 	for _, l := range slices.Backward(c.lines) {
 		switch {
-		case l.author == byAPI: // a reminder may have reset the phone's count
+		case l.author == byAPI, l.author == byCallReply: // a reminder may have reset the phone's count
 			return nil
 		case l.author != byCustomer:
 		case unread == 0 && (isHeld[l.id] || l.at.Before(c.gap.From)):

@@ -72,6 +72,7 @@ type Config struct {
 	OptOuts   *optout.List
 	BotPauses *botpause.List
 	Sender    *send.Sender
+	Greetings *Greetings
 }
 
 // Receiver stores the incoming messages and receipts of one account. It is safe for concurrent use.
@@ -85,6 +86,7 @@ type Receiver struct {
 	optOuts   *optout.List
 	botPauses *botpause.List
 	sender    *send.Sender
+	greetings *Greetings
 
 	missed atomic.Pointer[Missed] // nil until the importer has looked for a gap
 }
@@ -93,7 +95,7 @@ type Receiver struct {
 func New(c *conn.Conn, cfg Config) *Receiver {
 	return &Receiver{
 		conn: c, store: cfg.Store, reads: cfg.Reads, timers: cfg.Timers, subjects: cfg.Subjects, media: cfg.Media, optOuts: cfg.OptOuts,
-		botPauses: cfg.BotPauses, sender: cfg.Sender,
+		botPauses: cfg.BotPauses, sender: cfg.Sender, greetings: cfg.Greetings,
 	}
 }
 

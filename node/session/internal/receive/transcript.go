@@ -21,8 +21,9 @@ type line struct {
 	at       time.Time // in whole seconds, like WhatsApp's times
 	storedAt time.Time // zero unless the event log has the message
 	author   author
-	length   int  // in characters; 0 unless the message is a text in a private chat that quotes nothing
-	asks     bool // it offers choices
+	length   int    // in characters; 0 unless the message is a text in a private chat that quotes nothing
+	text     uint64 // a hash; set if length is
+	asks     bool   // it offers choices
 	optsIn   bool
 }
 
@@ -35,18 +36,22 @@ const (
 	byOwner // a person at the account's phone
 	byAutoReply
 	byBroadcast
+	byCallReply // the node's text for a rejected call, which closes no menu
 )
 
 func (rc *Receiver) newLine(written time.Time, p *payload.Message) line {
 	l := line{id: p.ID, at: written.Truncate(time.Second), asks: p.Choices != nil}
 	if p.Type == "text" && p.Text != nil && p.ReplyTo == nil && !p.Group {
 		l.length = utf8.RuneCountInString(*p.Text)
+		l.text = hashOf(*p.Text)
 	}
 
 	switch {
 	case !p.FromMe:
 		k := rc.findKeyword(written, account.EventMessage, p)
 		l.optsIn = k != nil && !k.OptOut
+	case p.Origin == account.OriginAutomatic && p.Text != nil && *p.Text == rc.conn.Settings().RejectCallsText:
+		l.author = byCallReply
 	case p.Source == payload.SourceAPI:
 		l.author = byAPI
 	case p.Broadcast:
@@ -101,4 +106,19 @@ func (t transcript) last(authors ...author) line {
 		}
 	}
 	return line{}
+}
+
+// opening returns the last line with which these authors have ended a quietPeriod of theirs, or the zero line.
+func (t transcript) opening(authors ...author) (opening line) {
+	var previous time.Time
+	for _, l := range t {
+		if !slices.Contains(authors, l.author) {
+			continue
+		}
+		if l.at.Sub(previous) >= quietPeriod {
+			opening = l
+		}
+		previous = l.at
+	}
+	return opening
 }

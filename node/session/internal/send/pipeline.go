@@ -58,7 +58,8 @@ type pipeline struct {
 	hasTurn  bool     // the send lock is held, and a slot was acquired
 	sent     Transmission
 
-	takeoverAt time.Time // when a person's message left, if its chat may need a person
+	isLockTrial bool      // the message tests a lock that WhatsApp hasn't confirmed
+	takeoverAt  time.Time // when a person's message left, if its chat may need a person
 }
 
 // Run sends a message, and returns when WhatsApp's server has acknowledged it or an earlier attempt with the same key. The carrier has the
@@ -93,6 +94,7 @@ func (p *pipeline) send(ctx context.Context) (err error) {
 	defer p.endTurn()
 
 	for _, step := range []func(context.Context) error{
+		p.awaitOptOuts,
 		p.joinLine,
 		p.recognizeRetry,
 		p.checkSuspension,
@@ -101,13 +103,15 @@ func (p *pipeline) send(ctx context.Context) (err error) {
 		p.Carrier.Resolve,
 		p.recipient.checkUnreadable,
 		p.recipient.CheckOptOut, // the lookup may have revealed a listed LID
+		p.checkLock,             // after the lookup, because a privacy token is stored by LID
 		p.checkBotPause,
 		p.checkPace,
 		p.build,
 		p.waitForTurn,
-		p.recognizeRetry, // this step and the next three check again, because the message may have waited
+		p.recognizeRetry, // this step and the next four check again, because the message may have waited
 		p.checkSuspension,
 		p.checkBotPause,
+		p.checkLock,
 		p.recipient.Reserve,
 		p.countBotTurn,
 		p.noteTakeover,
@@ -122,10 +126,15 @@ func (p *pipeline) send(ctx context.Context) (err error) {
 	}
 
 	p.sent, err = p.Carrier.Transmit(ctx, p.request)
-	if err == nil {
-		p.endWait()
+	if err != nil {
+		return err
 	}
-	return err
+
+	p.endWait()
+	if p.isLockTrial && !p.sent.Replayed {
+		p.sender.limits.LiftLock()
+	}
+	return nil
 }
 
 // admit registers the job with the session. If it succeeds, the caller must call conn.Conn.Leave.

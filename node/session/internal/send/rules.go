@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"go.mau.fi/whatsmeow/types"
 
@@ -99,6 +100,45 @@ func (r *Recipient) checkUnreadable(ctx context.Context) error {
 		return err
 	}
 	return r.sender.optOuts.CheckUnreadable(ctx, addr.Strings(addresses))
+}
+
+// checkLock rejects a direct message to a stranger during WhatsApp's lock on new chats. A change to a message starts no chat.
+func (p *pipeline) checkLock(ctx context.Context) (err error) {
+	r := p.recipient
+	if !r.obeys(sendrules.NewChats) || p.fromOutbox || r.message.Change != nil || p.isLockTrial {
+		return nil
+	}
+
+	p.isLockTrial, err = p.sender.newChats.CheckLock(ctx, r.person)
+	return err
+}
+
+const (
+	maxOptOutWait = 10 * time.Second // from the login
+	optOutPoll    = 50 * time.Millisecond
+)
+
+// awaitOptOuts delays a message while WhatsApp's offline queue may still have its recipient's opt-out keyword. The wait is short, because
+// a caller is waiting too.
+func (p *pipeline) awaitOptOuts(ctx context.Context) error {
+	c := p.sender.conn
+	if !p.recipient.obeys(sendrules.OptOuts) || !c.Offline.IsCatchingUp() || c.Settings().Rules.OptOutKeywords == "" {
+		return nil
+	}
+
+	ctx, stop := c.UntilStop(ctx)
+	defer stop()
+	ctx, cancel := context.WithTimeout(ctx, min(maxOptOutWait-time.Since(c.Current().ConnectedAt), timeToWait(ctx)-2*workTime))
+	defer cancel()
+
+	for c.Offline.IsCatchingUp() {
+		select {
+		case <-ctx.Done():
+			return c.OrStopped(ctx, nil)
+		case <-time.After(optOutPoll):
+		}
+	}
+	return nil
 }
 
 // checkSuspension returns ErrAccountSuspended if an operator has suspended the account. No kind of message is exempt.

@@ -8,6 +8,8 @@ export default {
   "Account deleted. API keys still name its ID.": "Cuenta eliminada. Todavía hay claves de API con su ID.",
   "Account stopped.": "Cuenta detenida.",
   "Batches": "Lotes",
+  "Only unlink the phone": "Solo desvincular el teléfono",
+  "People who have opted out, and could get messages again: {n}.": "Personas dadas de baja que podrían volver a recibir mensajes: {n}.",
   "Plan": "Plan",
   "Connection": "Conexión",
   "Couldn't load the account's status.": "No se pudo cargar el estado de la cuenta.",
@@ -39,8 +41,8 @@ export default {
     "La cuenta no podrá enviar ni recibir hasta que el titular vuelva a vincularla. Los webhooks y la configuración se conservan.",
   "This API key would also work for the next account with the ID {id}.":
     "Esta clave de API también serviría para la próxima cuenta con el ID {id}.",
-  "This unlinks the phone and deletes the account's messages, webhooks and settings. You can't undo this.":
-    "Se desvinculará el teléfono y se eliminarán los mensajes, los webhooks y la configuración. Esta acción no se puede deshacer.",
+  "This unlinks the phone and deletes the account's messages, opt-outs, webhooks and settings. You can't undo this.":
+    "Se desvincula el teléfono y se eliminan los mensajes, las bajas, los webhooks y la configuración. No se puede deshacer.",
   "Unlink phone": "Desvincular teléfono",
   "Unlink the phone from {name}?": "¿Desvincular el teléfono de {name}?",
   "Usage": "Uso",

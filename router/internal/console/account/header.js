@@ -64,10 +64,16 @@ function Commands({me, cliente, status, refresh, onDelete}) {
     title: t("Unlink the phone from {name}?", {name}), action: t("Unlink phone"), run: command("logout", t("Phone unlinked.")),
     text: t("The account can't send or receive until the phone's owner links it again. Webhooks and settings are kept."),
   });
-  const remove = () => confirm({
-    title: t("Delete {name}?", {name}), action: t("Delete account"), run: onDelete,
-    text: t("This unlinks the phone and deletes the account's messages, webhooks and settings. You can't undo this."),
-  });
+  const remove = async () => {
+    const page = await request("GET", "opt-outs", {cliente, query: {limit: 500}}).catch(() => null); // the key may not read them
+    const n = page?.opt_outs.length && `${page.opt_outs.length}${page.next_cursor ? "+" : ""}`;
+    await confirm({
+      title: t("Delete {name}?", {name}), action: t("Delete account"), run: onDelete,
+      text: html`${t("This unlinks the phone and deletes the account's messages, opt-outs, webhooks and settings. You can't undo this.")}
+        ${n ? html` <b>${t("People who have opted out, and could get messages again: {n}.", {n})}</b>` : null}`,
+      alternative: n && account?.phone ? {label: t("Only unlink the phone"), run: unlink} : undefined,
+    });
+  };
   if (account?.suspended && !me.all) { // the other commands would be rejected
     return account.phone && html`<${Menu} label=${t("Account actions")} items=${[
       {label: t("Unlink phone"), icon: "unlink", danger: true, onSelect: unlink},

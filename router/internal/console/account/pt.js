@@ -8,6 +8,8 @@ export default {
   "Account deleted. API keys still name its ID.": "Conta excluída. Ainda há chaves de API com o ID dela.",
   "Account stopped.": "Conta parada.",
   "Batches": "Lotes",
+  "Only unlink the phone": "Só desvincular o celular",
+  "People who have opted out, and could get messages again: {n}.": "Pessoas descadastradas que poderiam voltar a receber mensagens: {n}.",
   "Plan": "Plano",
   "Connection": "Conexão",
   "Couldn't load the account's status.": "Não foi possível carregar o status da conta.",
@@ -39,8 +41,8 @@ export default {
     "A conta não envia nem recebe até que o dono do celular a vincule de novo. Os webhooks e as configurações são mantidos.",
   "This API key would also work for the next account with the ID {id}.":
     "Esta chave de API também funcionaria para a próxima conta com o ID {id}.",
-  "This unlinks the phone and deletes the account's messages, webhooks and settings. You can't undo this.":
-    "Isso desvincula o celular e exclui as mensagens, os webhooks e as configurações da conta. Não é possível desfazer.",
+  "This unlinks the phone and deletes the account's messages, opt-outs, webhooks and settings. You can't undo this.":
+    "Isso desvincula o celular e exclui as mensagens, os descadastros, os webhooks e as configurações. Não é possível desfazer.",
   "Unlink phone": "Desvincular celular",
   "Unlink the phone from {name}?": "Desvincular o celular de {name}?",
   "Usage": "Uso",

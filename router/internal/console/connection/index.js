@@ -22,7 +22,7 @@ export default function Connection({me, cliente, query, account, isMissing, chan
   const isLinking = account ? needsPhone(account) : isMissing;
   return html`
     ${isLinking && html`<${Pairing} me=${me} cliente=${cliente} account=${account} refresh=${refresh} />`}
-    ${isLinking && me.may("control") && html`<${ExpectedPhone} cliente=${cliente} lastPhone=${account?.last_phone} />`}
+    ${isLinking && me.may("control") && html`<${ExpectedPhone} cliente=${cliente} account=${account} />`}
     ${(isLinking || !me.may("read")) && me.may("control") && html`<${HostedLink} cliente=${cliente} />`}
     ${account && !isLinking && html`<${LastGap} account=${account} />`}
     ${account && !isLinking && html`<${HistoryProgress} account=${account} />`}

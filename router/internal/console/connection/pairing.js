@@ -31,6 +31,7 @@ export function Pairing({me, cliente, account, refresh}) {
           <li>${t("Go to Settings > Linked devices > Link a device.")}</li>
           <li>${t("Point your phone's camera at the QR code.")}</li>
         </ol>
+        <small>${t("If your phone shows an error, scan again.")}</small>
         ${me.may("control") && html`<${PairingCode} key=${round} cliente=${cliente} />`}
       </div>`}
     </div>`}

@@ -1,5 +1,5 @@
 // Names, labels and advice for accounts and their states.
-import {formatDate, formatPhone, formatTime, sentence, withoutRoutes} from "./format.js";
+import {formatDate, formatDateTime, formatPhone, formatTime, sentence, withoutRoutes} from "./format.js";
 import {t} from "./i18n.js";
 import {translateReason} from "./reasons.js";
 
@@ -54,9 +54,17 @@ const reasons = [
   ["406:", t("Contact WhatsApp support about the ban.")],
 ];
 
+/** lockEnd returns the end of the lock during which a device was removed, if any. @param {string} reason */
+const lockEnd = reason => /lock on new chats, which lasts until (\S+)/.exec(reason)?.[1];
+
 /** reasonText words a node's reason for people. A rare one stays in English. @param {string} reason */
-export const reasonText = reason =>
-  reasons.find(([start]) => reason.startsWith(start))?.[1] ?? sentence(withoutRoutes(translateReason(reason)).replace(/^\d{3}: /, ""));
+export function reasonText(reason) {
+  const end = lockEnd(reason);
+  if (end) return t("This device was removed during WhatsApp's lock on new chats, which lasts until {time}.", {time: formatDateTime(end)});
+
+  const known = reasons.find(([start]) => reason.startsWith(start));
+  return known?.[1] ?? sentence(withoutRoutes(translateReason(reason)).replace(/^\d{3}: /, ""));
+}
 
 /** @param {string} until */
 export const banText = until => t("Banned until {time}", {time: formatTime(until)});
@@ -80,6 +88,9 @@ export function stateOf({state, desired, linked_until: until, banned_until: banE
   if (state === "DISCONNECTED_BANNED" && !restriction) {
     const wait = t("WhatsApp has banned this number temporarily. The account will reconnect automatically when the ban ends.");
     return {kind, tone, label: banEnd ? banText(banEnd) : label, reason: "", advice: wait};
+  }
+  if (error && Date.parse(lockEnd(error.message) ?? "") > Date.now()) {
+    return {kind, tone, label, reason: reasonText(error.message), advice: t("Linking again won't end the lock, so it is safer to wait.")};
   }
   return {kind, tone, label, reason: reasonText(restriction?.reason ?? error?.message ?? ""), advice: codes[error?.code ?? ""] ?? advice};
 }

@@ -27,10 +27,12 @@ export function Dialog({title, description, wide, onClose, children, ...rest}) {
 /**
  * confirm asks before an action, and resolves to whether the user agreed. Cancel has the focus. If run is given, the dialog stays open
  * until run succeeds, and shows its error. dismiss replaces the label "Cancel", for an action that itself cancels something.
- * @param {{title: string, text: Children, action: string, danger?: boolean, dismiss?: string, run?: () => unknown}} question
+ * alternative is a safer action, which closes the dialog.
+ * @param {{title: string, text: Children, action: string, danger?: boolean, dismiss?: string, run?: () => unknown,
+ *   alternative?: {label: string, run: () => unknown}}} question
  * @returns {Promise<boolean>}
  */
-export function confirm({title, text, action, danger = true, dismiss, run}) {
+export function confirm({title, text, action, danger = true, dismiss, run, alternative}) {
   return new Promise(resolve => {
     const host = document.body.appendChild(document.createElement("div"));
     const cancel = () => close(false);
@@ -49,6 +51,7 @@ export function confirm({title, text, action, danger = true, dismiss, run}) {
     render(html`<${Dialog} title=${title} role="alertdialog" onClose=${cancel}>
       <${Form} submit=${action} danger=${danger} dismiss=${dismiss} onSubmit=${agree} onCancel=${cancel}>
         <p class="muted">${text}</p>
+        ${alternative && html`<div><${Button} onClick=${() => { cancel(); alternative.run(); }}>${alternative.label}<//></div>`}
       <//>
     <//>`, host);
   });

@@ -1,5 +1,6 @@
 // Spanish translations, keyed by the English text.
 export default {
+  "Linking again won't end the lock, so it is safer to wait.": "Volver a vincular no termina el bloqueo, así que es más seguro esperar.",
   "Messages failed in the last 24 hours": "Fallaron mensajes en las últimas 24 horas",
   "Messages may be missing": "Puede que falten mensajes",
   "(optional)": "(opcional)",
@@ -123,6 +124,8 @@ export default {
   "This account isn't running. Start it to connect or to link a phone.":
     "Esta cuenta no está activa. Iníciala para conectarla o vincular un teléfono.",
   "This channel doesn't exist.": "Este canal no existe.",
+  "This device was removed during WhatsApp's lock on new chats, which lasts until {time}.":
+    "Se quitó este dispositivo durante un bloqueo de chats nuevos de WhatsApp, que dura hasta el {time}.",
   "This device was unlinked from the phone or by WhatsApp. Link the phone again.":
     "Este dispositivo fue desvinculado desde el teléfono o por WhatsApp. Vuelve a vincular el teléfono.",
   "This group doesn't exist.": "Este grupo no existe.",

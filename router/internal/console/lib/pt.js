@@ -1,5 +1,6 @@
 // Brazilian Portuguese translations, keyed by the English text.
 export default {
+  "Linking again won't end the lock, so it is safer to wait.": "Vincular de novo não encerra o bloqueio, então é mais seguro esperar.",
   "Messages failed in the last 24 hours": "Houve mensagens com falha nas últimas 24 horas",
   "Messages may be missing": "Podem faltar mensagens",
   "(optional)": "(opcional)",
@@ -123,6 +124,8 @@ export default {
   "This account isn't running. Start it to connect or to link a phone.":
     "Esta conta não está em execução. Inicie-a para conectar ou vincular um celular.",
   "This channel doesn't exist.": "Este canal não existe.",
+  "This device was removed during WhatsApp's lock on new chats, which lasts until {time}.":
+    "Este dispositivo foi removido durante um bloqueio de novas conversas do WhatsApp, que dura até {time}.",
   "This device was unlinked from the phone or by WhatsApp. Link the phone again.":
     "Este dispositivo foi desvinculado pelo celular ou pelo WhatsApp. Vincule o celular de novo.",
   "This group doesn't exist.": "Este grupo não existe.",

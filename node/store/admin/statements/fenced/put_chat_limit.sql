@@ -1,6 +1,6 @@
 -- Stores $5 as the end of the limit on new chats whose kind is $4 (account.ChatLimit).
 --
--- chats_limited_jid ties the limits to the linked device, so they end when another one is linked.
+-- chats_limited_jid ties the limits to the linked device. A link of the same number moves them to its device.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )
