@@ -13,7 +13,7 @@ import (
 // prefix.
 func (r *Router) cloudActions() []call.Action {
 	h := cloud.New(cloud.Config{
-		Find: func(route string) *call.Action { return r.table.Route(route) }, Serve: r.serve, Exists: r.exists,
+		Find: func(route string) *call.Action { return r.table.Route(route) }, Serve: r.serve, Exists: r.exists, Country: r.country,
 		Log: r.cloudLog, Webhooks: r.admin, Files: r.media, FileTimeout: r.cfg.Limits.FileTimeout,
 	})
 	row := func(

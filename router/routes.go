@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/address"
+	"session-manager/node/lib/numberplan"
 	"session-manager/node/ownership"
 	"session-manager/router/admin"
 	"session-manager/router/api"
@@ -59,6 +61,7 @@ func (r *Router) newHandlers() {
 		Node: cfg.Node, MaxReconnections: cfg.MaxReconnections, ReadyWait: l.ReadyWait, QRWait: l.QRWait, StoreTimeout: l.RequestTimeout,
 		Guard: cfg.Guard, Log: cfg.Log, Sessions: cfg.Sessions, Sends: r.sends, ChatLog: r.chats,
 		Exists: cfg.Operator.Known, IsOwned: r.isOwned, Person: cfg.Person, Chat: cfg.Chat, Forward: r.route, WakeOutbox: r.wakeOutbox,
+		Country:        r.country,
 		Converters:     cfg.Converters,
 		HasTranscriber: cfg.HasTranscriber,
 		BotPauses:      func() api.BotPauseStore { return cfg.Stores().BotPauses },
@@ -75,9 +78,10 @@ func (r *Router) newHandlers() {
 		r.oauth = &oauth.Server{Issuer: cfg.PublicURL, Callbacks: cfg.OAuthCallbacks, Keys: cfg.Keys, DeriveKeys: cfg.Peers.DeriveKeys}
 	}
 	r.chatScope = &chatscope.Guard{Next: r.dispatch, Chat: cfg.Chat, ChatLog: r.chats, StoreTimeout: l.RequestTimeout, Log: cfg.Log}
+	accounts := intake.Accounts{Country: r.country, HasData: r.hasData}
 	r.suspension = &suspension.Guard{
 		Store:    func() suspension.Store { return cfg.Stores().Plans },
-		Next:     func(req *call.Request) call.Response { return intake.Serve(req, r.confine) },
+		Next:     func(req *call.Request) call.Response { return intake.Serve(r.ctx, req, accounts, r.confine) },
 		OnChange: r.receivers.Recheck,
 	}
 	r.media = media.New(r.api, cfg.Files)
@@ -111,6 +115,21 @@ func (r *Router) phone(ctx context.Context, c ownership.Cliente) (string, error)
 	}
 	found, _, _, err := sessions.Get(ctx, c)
 	return strings.TrimPrefix(found.Phone, "+"), err
+}
+
+// country returns the country of an account's current or last number, or "" if it has never had one.
+func (r *Router) country(ctx context.Context, c ownership.Cliente) (string, error) {
+	store := r.cfg.Stores().Outbox
+	if store == nil { // this node is starting, which the handler reports
+		return "", nil
+	}
+	phone, err := store.Phone(ctx, c)
+	return numberplan.CountryOf(phone), err
+}
+
+func (r *Router) hasData(ctx context.Context, c ownership.Cliente, person address.Chat) (bool, error) {
+	records, next, err := r.cfg.Stores().People.PersonData(ctx, c, person, "", 1)
+	return len(records) > 0 || next != "", err
 }
 
 func (r *Router) rejectedSends() rejected.Store { return r.cfg.Stores().Rejected }

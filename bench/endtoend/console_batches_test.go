@@ -129,11 +129,11 @@ func TestConsoleWarnsOfOptOutsThatMayProtectNobody(t *testing.T) {
 	eva := f.hearHidden()
 
 	b := f.browse(f.node, "/#/accounts/"+f.c.String()+"/optouts")
-	b.run(chromedp.Click("#add-opt-outs"), chromedp.SendKeys("dialog textarea", "(11) 98888-0007"+kb.Enter+eva),
+	b.run(chromedp.Click("#add-opt-outs"), chromedp.SendKeys("dialog textarea", "+11 98888-0007"+kb.Enter+eva),
 		chromedp.Click("dialog [type=submit]"))
-	b.waitText("opt-out-warnings", "(11) 98888-0007 is stored as +11988880007.")
+	b.waitText("opt-out-warnings", "+11 98888-0007 is stored as +11988880007.")
 	b.waitText("opt-out-list-warning", "hide their number")
-	b.waitScript(`document.querySelector("dialog textarea").value === "(11) 98888-0007"`)
+	b.waitScript(`document.querySelector("dialog textarea").value === "+11 98888-0007"`)
 	b.clickButton("dialog", "Close")
 }
 

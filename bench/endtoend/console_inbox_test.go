@@ -314,21 +314,3 @@ func TestInboxFollowsScopes(t *testing.T) {
 	f.must(f.WaitShownOnce(waitCtx(t), f.ana, "Without reading"))
 }
 
-func TestConsoleRemembersACountry(t *testing.T) {
-	testbin.Slow(t)
-	t.Parallel()
-	f := joinShared(t, cluster.SQLite, 1)
-	const number, national = "4915112345678", "0151 1234 5678"
-	_, err := f.Emulator.AddPhone(waitCtx(t), number, "Jana")
-	f.must(err)
-
-	b := f.browseInbox(f.accounts[0], "")
-	b.run(chromedp.Click("#new-chat"), chromedp.SendKeys("#to", national), chromedp.SendKeys("dialog [name=country]", "de"+kb.Enter))
-	b.run(chromedp.SendKeys("#reply", "now"+kb.Enter))
-	f.must(f.WaitShownOnce(waitCtx(t), number, "now"))
-
-	b.open("/accounts/" + f.accounts[0].String() + "/outbox")
-	b.run(chromedp.Click("#schedule"), chromedp.SendKeys("dialog [name=to]", national), chromedp.SendKeys("dialog [name=message]", "queued"),
-		chromedp.Click("dialog [type=submit]"))
-	f.must(f.WaitShownOnce(waitCtx(t), number, "queued"))
-}

@@ -92,7 +92,7 @@ func TestConsoleInPortugueseFitsAPhone(t *testing.T) {
 	})
 	run("a doubtful opt-out", "#/accounts/51/optouts", func(b browser) {
 		b.signIn(ops.APIKey)
-		b.run(chromedp.Click("#add-opt-outs"), chromedp.SendKeys("dialog textarea", "(11) 98888-0007"), chromedp.Click("dialog [type=submit]"))
+		b.run(chromedp.Click("#add-opt-outs"), chromedp.SendKeys("dialog textarea", "+11 98888-0007"), chromedp.Click("dialog [type=submit]"))
 		b.waitText("opt-out-warnings", "não é um número válido")
 	})
 	run("a rejected reply", "#/accounts/51/inbox/5491199999998", func(b browser) {
@@ -111,7 +111,7 @@ func TestConsoleInPortugueseFitsAPhone(t *testing.T) {
 		b.run(chromedp.SendKeys("#proxy", "proxy:8080"+kb.Enter))
 		b.waitText("settings-general", "o proxy deve ser socks5://")
 
-		b.run(chromedp.SendKeys("#expected_phone", "(11) 98765-4321"+kb.Enter))
+		b.run(chromedp.SendKeys("#expected_phone", "(11) 987"+kb.Enter))
 		b.waitText("settings-linking", "Digite um telefone com o código do país")
 
 		b.run(chromedp.SendKeys("#opt_out_keywords", "sair, parar"), chromedp.Click("#settings-opt-outs [type=submit]"))

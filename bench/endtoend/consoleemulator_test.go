@@ -110,12 +110,10 @@ func TestConsoleExplainsANumberWithoutAnEmulatedPhone(t *testing.T) {
 	b.run(chromedp.SendKeys("#reply", kb.Enter))
 	b.waitText("messages", "First try")
 
-	b.run(chromedp.SendKeys("#inbox [type=search]", "(11) 98765-4321"), chromedp.WaitVisible("#inbox .empty"))
-	b.waitNoText("inbox", "Write to +")
+	b.run(chromedp.SendKeys("#inbox [type=search]", "(11) 5555-0101"))
+	b.waitText("inbox", "Write to +541155550101")
 
-	b.run(chromedp.Click("#new-chat"), chromedp.SendKeys("#to", "(11) 98765-4321"+kb.Enter))
-	b.waitText("inbox", "Enter a phone number with its country code")
-	b.run(chromedp.SendKeys("dialog [name=country]", "BR"+kb.Enter))
+	b.run(chromedp.Click("#new-chat"), chromedp.SendKeys("#to", "(11) 5555-0101"+kb.Enter))
 	b.waitText("inbox", "No emulated phone has that number")
 }
 

@@ -69,6 +69,9 @@ type Handler struct {
 	WakeOutbox func(ctx context.Context, c ownership.Cliente) error
 
 	qrCache qrCache
+
+	// Country returns the country of an account's number, or "".
+	Country func(ctx context.Context, c ownership.Cliente) (string, error)
 }
 
 // Routes returns this package's rows of the route table.

@@ -42,12 +42,20 @@ func (h *Handler) ImportOptOuts(ctx context.Context, req *call.Request, s accoun
 		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
 
+	var home string // the account's country, unless the caller has named one
+	if country == "" {
+		var err error
+		if home, err = h.Country(ctx, req.Cliente); err != nil {
+			return req.Reject(codes.StoreUnavailable)
+		}
+	}
+
 	var command account.ImportOptOuts
 	var valid []*importResult
 	results := make([]importResult, len(numbers))
 	for i, input := range numbers {
 		results[i] = importResult{Input: input, Result: "invalid"}
-		if jids, err := h.parseImported(input, country); err != nil {
+		if jids, err := h.parseImported(&results[i], country, home); err != nil {
 			results[i].Error = &ErrorSummary{codes.InvalidRecipient.Name, err.Error()}
 		} else {
 			command.People = append(command.People, jids)
@@ -66,7 +74,7 @@ func (h *Handler) ImportOptOuts(ctx context.Context, req *call.Request, s accoun
 	for i, result := range valid {
 		entry := command.Entries[i]
 		result.Phone = rest.OrNull(entry.Phone)
-		result.Warning = optOutWarning(entry.OptOut)
+		result.Warning = cmp.Or(result.Warning, optOutWarning(entry.OptOut))
 		if result.Warning == "" && country == "" && phonenumber.LooksNational(result.Input) {
 			result.Warning = "The first digits were read as a country code; pass default_country if they are an area code"
 		}
@@ -87,10 +95,11 @@ func (h *Handler) ImportOptOuts(ctx context.Context, req *call.Request, s accoun
 	return WarnIfUnresolved(call.JSON(http.StatusOK, body), command.Unresolved)
 }
 
-// parseImported is like parseOptOut, for a spreadsheet's cell, whose number may be a national one of a country.
-func (h *Handler) parseImported(input, country string) (address.Chat, error) {
+// parseImported is like parseOptOut, for a spreadsheet's cell, whose number may be a national one of a country. It sets the
+// result's warning if the number would be another one in the country home.
+func (h *Handler) parseImported(result *importResult, country, home string) (address.Chat, error) {
 	region, _ := numberplan.Country(country)
-	found := numberplan.Find(input, region)
+	found := numberplan.Find(result.Input, region)
 	if len(found) > 1 {
 		return nil, rest.InvalidError("The text has several numbers; add each one separately")
 	}
@@ -99,5 +108,14 @@ func (h *Handler) parseImported(input, country string) (address.Chat, error) {
 	if err != nil {
 		return nil, err
 	}
-	return h.parseOptOut(text)
+
+	jids, err := h.parseOptOut(text)
+	switch r, ok := numberplan.ReadingsIn(text, home); {
+	case !ok || err != nil:
+	case r.IsAmbiguous():
+		return nil, r.Ambiguity()
+	default:
+		result.Warning = r.Advice()
+	}
+	return jids, err
 }

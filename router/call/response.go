@@ -1,12 +1,15 @@
 package call
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"io"
 	"math"
 	"net/http"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"session-manager/node/account"
@@ -89,6 +92,27 @@ func (resp *Response) ErrorCode() string {
 	var body ErrorBody
 	_ = json.Unmarshal(resp.Body, &body)
 	return body.Code
+}
+
+// AppendText adds a sentence to a text field of a JSON object, which may lack the field. The other fields keep their order.
+func (resp *Response) AppendText(field, sentence string) {
+	var fields map[string]json.RawMessage
+	if json.Unmarshal(resp.Body, &fields) != nil || len(fields) == 0 {
+		return
+	}
+
+	var old string
+	if json.Unmarshal(fields[field], &old) == nil && old != "" {
+		sentence = strings.TrimSuffix(old, ".") + ". " + sentence
+	}
+	value, _ := json.Marshal(sentence) // can't fail for a string
+	name := []byte(strconv.Quote(field) + ":")
+
+	if fields[field] == nil {
+		resp.Body = slices.Concat(resp.Body[:bytes.LastIndexByte(resp.Body, '}')], []byte(","), name, value, []byte("}"))
+		return
+	}
+	resp.Body = bytes.Replace(resp.Body, slices.Concat(name, fields[field]), slices.Concat(name, value), 1)
 }
 
 // FullErrorBody is the error response body with the fields that were added later.

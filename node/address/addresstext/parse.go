@@ -38,7 +38,7 @@ func Parse(text string) (address.Chat, error) {
 			return address.Chat{address.Phone(number)}.WithForms(), nil
 		}
 		if errors.Is(err, phonenumber.ErrTrunkPrefix) {
-			return nil, fmt.Errorf("%w: %q %w", errNotAnAddress, text, err)
+			return nil, fmt.Errorf("%w: %.80q %w", errNotAnAddress, text, err)
 		}
 	case address.LIDSuffix:
 		if phonenumber.IsDigits(id) && len(id) <= maxLID {
@@ -49,13 +49,13 @@ func Parse(text string) (address.Chat, error) {
 			return address.Chat{id + suffix}, nil
 		}
 	case address.ChannelSuffix:
-		return nil, fmt.Errorf("%w: %q is a channel, which this request doesn't support; see the routes under /channels",
+		return nil, fmt.Errorf("%w: %.80q is a channel, which this request doesn't support; see the routes under /channels",
 			address.ErrInvalid, text)
 	case address.BroadcastSuffix:
-		return nil, fmt.Errorf("%w: %q is not a chat; broadcast lists aren't supported, and POST /stories posts a status",
+		return nil, fmt.Errorf("%w: %.80q is not a chat; broadcast lists aren't supported, and POST /stories posts a status",
 			address.ErrInvalid, text)
 	}
-	return nil, fmt.Errorf("%w: %q", errNotAnAddress, text)
+	return nil, fmt.Errorf("%w: %.80q", errNotAnAddress, text)
 }
 
 // IsService reports whether a text is the JID of WhatsApp itself, or of one of its bots, such as Meta AI. An account may have a chat with

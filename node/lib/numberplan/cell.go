@@ -9,8 +9,13 @@ import (
 	"session-manager/node/lib/phonenumber"
 )
 
-// maxCell is the length in bytes of the longest text that is searched for numbers.
-const maxCell = 200
+// Reading a candidate is slow, so the search has limits.
+const (
+	maxCell       = 200 // bytes
+	maxCellDigits = 52  // four numbers
+	minDigits     = 6   // of one number
+	maxDigits     = 19  // with prefixes for dialing
+)
 
 // digitRun matches digits with the punctuation of a phone number. It includes letters that touch them, which may be mistyped digits.
 var digitRun = regexp.MustCompile(`(?:\(?\+[\pZ\p{Cf}(]*|\(|[A-Za-z])?\p{Nd}(?:[\p{Nd}\p{Pd}\pZ\p{Cf}./()−]*\p{Nd})?[A-Za-z]?`)
@@ -19,7 +24,10 @@ var digitRun = regexp.MustCompile(`(?:\(?\+[\pZ\p{Cf}(]*|\(|[A-Za-z])?\p{Nd}(?:[
 // If it finds none, it returns the whole cell, so that Check can say what is wrong with it. country may be empty.
 func Find(cell, country string) []string {
 	whole := []string{cell}
-	if len(cell) > maxCell || strings.Contains(cell, "@") || rounded.MatchString(strings.TrimSpace(cell)) || isNumber(cell, country) {
+	if len(cell) > maxCell || countDigits(cell) > maxCellDigits {
+		return whole
+	}
+	if strings.Contains(cell, "@") || rounded.MatchString(strings.TrimSpace(cell)) || isNumber(cell, country) {
 		return whole
 	}
 
@@ -59,7 +67,20 @@ func splitRun(run, country string) []string {
 	return nil
 }
 
+func countDigits(text string) (n int) {
+	for _, r := range text {
+		if unicode.IsDigit(r) {
+			n++
+		}
+	}
+	return n
+}
+
 func isNumber(text, country string) bool {
+	if n := countDigits(text); n < minDigits || n > maxDigits {
+		return false
+	}
+
 	_, _, err := Check(text, country, true)
 	_, isUnlisted := errors.AsType[UnlistedError](err)
 	return err == nil || isUnlisted

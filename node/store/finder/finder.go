@@ -36,6 +36,7 @@ type candidate struct {
 	cliente      ownership.Cliente
 	label, phone string
 	readings     []string // the JIDs that the text may mean in this account
+	misdialed    []string // those of the readings that count only in rejected sends
 }
 
 // Find returns up to q.Limit findings, in the order of their accounts.
@@ -73,7 +74,7 @@ func (f *Finder) candidates(ctx context.Context, q account.FindQuery) ([]candida
 	rows, err := f.db.Query(ctx, `SELECT cliente, COALESCE(label, ''), COALESCE(NULLIF(jid, ''), last_device)
 		FROM clientes LEFT JOIN settings USING (cliente) WHERE desired <> 'deleted' AND `+filter+" ORDER BY cliente", args...)
 
-	byPrefix := make(map[string][]string)
+	byPrefix := make(map[string]candidate)
 	return dbutil.NewRowIterWithError(rows, func(row dbutil.Scannable) (c candidate, err error) {
 		var device string
 		err = row.Scan(&c.cliente, &c.label, &device)
@@ -81,9 +82,12 @@ func (f *Finder) candidates(ctx context.Context, q account.FindQuery) ([]candida
 
 		prefix := c.phone[:min(len(c.phone), maxCallingCode)]
 		if _, ok := byPrefix[prefix]; !ok {
-			byPrefix[prefix] = readings(q.Text, prefix)
+			people := readings(q.Text, prefix)
+			misdialed := withoutCountryCode(people, prefix)
+			byPrefix[prefix] = candidate{readings: slices.Concat(people, misdialed), misdialed: misdialed}
 		}
-		c.readings = byPrefix[prefix]
+		c.readings = byPrefix[prefix].readings
+		c.misdialed = byPrefix[prefix].misdialed
 		return c, err
 	}, err).AsList()
 }
@@ -110,6 +114,7 @@ func (f *Finder) findIn(ctx context.Context, q account.FindQuery, c candidate, h
 		for _, h := range hits {
 			switch {
 			case !known.Has(h.jid):
+			case h.kind != account.InRejectedSends && slices.Contains(c.misdialed, jid):
 			case h.kind == account.InOptOuts && q.AllowedChats != nil: // such a key can't read opt-outs
 			case h.kind == account.InOutbox, isAllowed(h.jid): // the outbox has both national forms under one of them
 				kinds = append(kinds, h.kind)

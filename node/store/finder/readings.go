@@ -1,6 +1,8 @@
 package finder
 
 import (
+	"strings"
+
 	"session-manager/node/address"
 	"session-manager/node/address/addresstext"
 	"session-manager/node/lib/numberplan"
@@ -42,4 +44,21 @@ func mobileForm(jid string) string {
 		}
 	}
 	return jid
+}
+
+// withoutCountryCode returns the JIDs under which sends to these people were rejected if the caller omitted the account's country code.
+func withoutCountryCode(people address.Chat, prefix string) (jids []string) {
+	for length := 1; length <= len(prefix); length++ {
+		if _, isCode := numberplan.Country(prefix[:length]); !isCode {
+			continue
+		}
+
+		for _, number := range people.WithForms().Phones() {
+			digits, ok := strings.CutPrefix(number, prefix[:length])
+			if jid := address.Phone(digits); ok && !people.Has(jid) {
+				jids = append(jids, jid)
+			}
+		}
+	}
+	return jids
 }

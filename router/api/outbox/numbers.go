@@ -65,11 +65,9 @@ func (h *handler) checkNumbers(ctx context.Context, req *call.Request, stores St
 	}
 	body.OptOutKeywords = settings.Rules.OptOutKeywords.List()
 
-	phone, err := stores.Outbox.Phone(ctx, req.Cliente)
-	if err != nil {
+	if body.AccountCountry, err = h.api.Country(ctx, req.Cliente); err != nil {
 		return h.reject(req, err)
 	}
-	body.AccountCountry = numberplan.CountryOf(phone)
 
 	if err := addStandings(ctx, req, stores, body.Results); err != nil {
 		return h.reject(req, err)

@@ -20,6 +20,8 @@ type Config struct {
 	Serve func(req *call.Request) call.Response
 	// Exists reports whether an account exists. A request for an unknown account must not start a pairing.
 	Exists func(ctx context.Context, c ownership.Cliente) (bool, error)
+	// Country returns the country of an account's number, or "".
+	Country func(ctx context.Context, c ownership.Cliente) (string, error)
 	// Log returns nil while this node is starting.
 	Log         func() Log
 	Webhooks    Webhooks

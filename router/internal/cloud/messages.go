@@ -11,6 +11,9 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/cloudapi"
 	"session-manager/node/codes"
+	"session-manager/node/lib/numberplan"
+	"session-manager/node/lib/phonenumber"
+	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
 )
@@ -33,7 +36,12 @@ func (h *Handler) Messages(ctx context.Context, req *call.Request) call.Response
 	if input == "" {
 		in.fail(metaMissingParam, "to is required: a phone number with its country code, or a group ID")
 	}
-	route, m, args := compose(in, input)
+	to, err := h.withCountryCode(ctx, req.Cliente, input)
+	if err != nil {
+		return req.Reject(codes.StoreUnavailable)
+	}
+
+	route, m, args := compose(in, to)
 	if file, _ := m["file"].(map[string]string); file["media_id"] != "" {
 		if id, ok := cloudapi.ParseMediaID(file["media_id"]); !ok || id.Cliente != req.Cliente {
 			in.fail(metaUploadFailed, "This account has no file with the ID %q", file["media_id"])
@@ -58,9 +66,29 @@ func (h *Handler) Messages(ctx context.Context, req *call.Request) call.Response
 	if reason := rejection(in, ignored); reason != "" {
 		args = append(args, call.Arg{Name: call.Rejection, Value: reason})
 	}
-	resp := sentResponse(input, h.send(req, route, m, args))
+
+	resp := h.send(req, route, m, args)
+	if to != input && m["to"] != nil && hasCode(&resp, codes.KeyReused) { // an earlier release sent it to the number as written
+		m["to"] = input
+		resp = h.send(req, route, m, args)
+	}
+	resp = sentResponse(input, resp)
 	resp.Ignore(ignored)
 	return resp
+}
+
+// withCountryCode gives a number the account's country code if it clearly lacks one. Meta does that too.
+func (h *Handler) withCountryCode(ctx context.Context, c ownership.Cliente, input string) (string, error) {
+	written, ok := numberplan.MayBeNational(input)
+	if !ok || numberplan.IsPossible(written) && !phonenumber.LooksNational(input) {
+		return input, nil
+	}
+
+	country, err := h.cfg.Country(ctx, c)
+	if r, ok := numberplan.ReadingsIn(input, country); ok && (r.HasAreaCode || !numberplan.IsPossible(written)) {
+		return r.National, nil
+	}
+	return input, err
 }
 
 // compose translates a message to a native request.

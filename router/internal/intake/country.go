@@ -23,7 +23,6 @@ func resolveArg(req *call.Request, body fields) {
 	}
 
 	country := takeCountry(req, body)
-	req.Args = slices.Clone(req.Args)
 	for i, a := range req.Args {
 		if a.Name != name {
 			continue
@@ -110,6 +109,6 @@ func takeCountry(req *call.Request, body fields) string {
 	}
 
 	maps.DeleteFunc(body, func(name string, _ json.RawMessage) bool { return call.IsCountry(name) })
-	req.Args = slices.DeleteFunc(req.Args, func(a call.Arg) bool { return a.Name == call.Country })
+	req.Args = slices.DeleteFunc(slices.Clone(req.Args), func(a call.Arg) bool { return a.Name == call.Country })
 	return country
 }

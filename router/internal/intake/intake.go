@@ -1,10 +1,12 @@
 // Package intake makes a request unambiguous before anything acts on it. It runs on the node that received the request, so the check of
 // a key's chats and the account's owner, which may run another release, all see the same request.
 //
-// It rejects contradictory parameters, checks the body of a route that takes none (stray.go), and applies default_country (country.go).
+// It rejects contradictory parameters, checks the body of a route that takes none (stray.go), applies default_country (country.go), and
+// points out numbers that seem to lack their country code (national.go).
 package intake
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -17,7 +19,14 @@ import (
 )
 
 // Serve prepares a request and passes it to next, unless it must be rejected.
-func Serve(req *call.Request, next func(*call.Request) call.Response) call.Response {
+func Serve(ctx context.Context, req *call.Request, accounts Accounts, next func(*call.Request) call.Response) call.Response {
+	numbers := numberCheck{Accounts: accounts, req: *req}
+	reason, err := numbers.rejection(ctx)
+	if err != nil {
+		return req.Reject(codes.StoreUnavailable)
+	}
+	req.RejectUnlessRetry(reason)
+
 	flags := req.Action.Flags
 	var stray fields
 	if flags&call.HasBody == 0 && len(req.Body) > 0 {
@@ -37,6 +46,7 @@ func Serve(req *call.Request, next func(*call.Request) call.Response) call.Respo
 	}
 
 	resp := next(req)
+	numbers.advise(ctx, &resp)
 	if len(stray) > 0 {
 		resp.Ignore(slices.Collect(maps.Keys(stray)))
 	}

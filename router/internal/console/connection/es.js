@@ -39,7 +39,6 @@ export default {
   "Importing. Keep WhatsApp open on the phone.": "Importando. Mantén WhatsApp abierto en el teléfono.",
   "In a browser that has the passkey, go to web.whatsapp.com and open the developer console.":
     "En un navegador que tenga la llave de acceso, ve a web.whatsapp.com y abre la consola para desarrolladores.",
-  "Include the country code.": "Incluye el código de país.",
   "Incomplete. Open WhatsApp on the phone, or link it again.": "Incompleta. Abre WhatsApp en el teléfono o vuelve a vincularlo.",
   "Last error": "Último error",
   "Last progress": "Último avance",

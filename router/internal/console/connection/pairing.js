@@ -1,11 +1,11 @@
 // Links a phone by QR code or pairing code, or by passkey if WhatsApp requires one.
 import {LinkButton} from "../emulator/link.js";
 import {nullOn, request} from "../lib/api.js";
-import {checkedNumber, exampleNumber} from "../lib/country.js";
+import {fullNumber, NumberField} from "../lib/country.js";
 import {useLoad, useNow} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useEffect, useState} from "../lib/preact.js";
-import {Card, Field, Form} from "../lib/ui.js";
+import {Card, Form} from "../lib/ui.js";
 import {HistoryChoice} from "./history.js";
 import {Passkey} from "./passkey.js";
 
@@ -60,16 +60,14 @@ function PairingCode({cliente}) {
   const now = useNow(1000), seconds = issued ? Math.round((Date.parse(issued.expires_at) - now) / 1000) : 0;
   /** @param {FormData} data */
   async function getCode(data) {
-    const phone = checkedNumber(data.get("phone"));
+    const phone = await fullNumber(cliente, data.get("phone"));
     setIssued(await request("POST", "pairing-code", {cliente, body: {phone}}));
   }
 
   return html`<div class="stack account-typed">
     <h3>${t("Or link with a phone number")}</h3>
     <${Form} id="typed" submit=${t("Get code")} onSubmit=${getCode}>
-      <${Field} label=${t("Phone number")} hint=${t("Include the country code.")}>
-        <input id="phone" name="phone" type="tel" required autocomplete="off" placeholder=${exampleNumber} />
-      <//>
+      <${NumberField} cliente=${cliente} label=${t("Phone number")} id="phone" name="phone" required />
     <//>
     ${issued && seconds > 0 && html`<div class="stack tight">
       <output id="code" class="account-code">${issued.code}</output>

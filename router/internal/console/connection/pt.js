@@ -40,7 +40,6 @@ export default {
   "Importing. Keep WhatsApp open on the phone.": "Importando. Deixe o WhatsApp aberto no celular.",
   "In a browser that has the passkey, go to web.whatsapp.com and open the developer console.":
     "Em um navegador que tenha a chave de acesso, entre em web.whatsapp.com e abra o console do desenvolvedor.",
-  "Include the country code.": "Inclua o código do país.",
   "Incomplete. Open WhatsApp on the phone, or link it again.": "Incompleta. Abra o WhatsApp no celular ou vincule-o de novo.",
   "Last error": "Último erro",
   "Last progress": "Último avanço",

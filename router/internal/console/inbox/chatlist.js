@@ -1,5 +1,5 @@
 // The list of chats, with its filter and the search over chats and messages.
-import {startsWithAreaCode} from "../lib/country.js";
+import {useReadings} from "../lib/country.js";
 import {formatCount, formatPhone} from "../lib/format.js";
 import {useDebounced, useGet} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
@@ -28,7 +28,7 @@ export function ChatList({me, inbox, linkTo, stream, messageID, onNewChat}) {
   const [typed, setTyped] = useState(inbox.query), query = useDebounced(typed.trim(), 300);
   useEffect(() => inbox.filter(query, inbox.shown), [query]);
   const {chats, hits} = inbox;
-  const number = startsWithAreaCode(inbox.query) ? null : typedNumber(inbox.query);
+  const numbers = useReadings(inbox.client.cliente, inbox.query).flatMap(reading => typedNumber(reading) ?? []);
   const status = streams[chats.error ? "reconnecting" : stream];
   const filters = [
     {value: "all", label: t("All|chats")},
@@ -57,7 +57,8 @@ export function ChatList({me, inbox, linkTo, stream, messageID, onNewChat}) {
       <//>`}
       ${[chats, hits].every(list => !list || list.loaded && !list.cursor && list.items.length === 0) && html`<${NothingFound} inbox=${inbox}
         linkTo=${linkTo}
-        action=${number && onNewChat && html`<${Button} href=${linkTo(number)}>${t("Write to +{number}", {number})}<//>`} />`}
+        action=${onNewChat && numbers.length > 0 && numbers.map(number => html`
+          <${Button} href=${linkTo(number)}>${t("Write to +{number}", {number})}<//>`)} />`}
     </div>
     <div class="inbox-bar inbox-status">
       <${Notifications} me=${me} inbox=${inbox} />

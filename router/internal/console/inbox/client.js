@@ -79,19 +79,19 @@ export class Client {
   /** @param {string} id */
   cancel(id) { return request("DELETE", `outbox/${escape(id)}`, {cliente: this.cliente}); }
 
-  /** send sends a message, or schedules one that has send_at. @param {object} body @param {string} key @param {string} [country] */
-  send(body, key, country) {
+  /** send sends a message, or schedules one that has send_at. @param {object} body @param {string} key */
+  send(body, key) {
     const route = (body instanceof FormData ? body.has("send_at") : "send_at" in body) ? "outbox" : "send";
-    return request("POST", route, {cliente: this.cliente, body, query: {default_country: country}, headers: {"Idempotency-Key": key}});
+    return request("POST", route, {cliente: this.cliente, body, headers: {"Idempotency-Key": key}});
   }
 
   /**
    * lookUp asks WhatsApp for a number.
-   * @param {string} number @param {string} country
+   * @param {string} number
    * @returns {Promise<{exists: boolean, phone: string | null, error?: {message: string}}>}
    */
-  async lookUp(number, country) {
-    const body = {numbers: [number], default_country: country};
+  async lookUp(number) {
+    const body = {numbers: [number]};
     return (await request("POST", "contacts/check", {cliente: this.cliente, body})).results[0];
   }
 

@@ -1,6 +1,6 @@
 // Writing to a phone number that has no chat yet.
 import {rejectionText} from "../lib/causes.js";
-import {checkedNumber, CountryField, defaultCountry, exampleNumber, missingCountryCode} from "../lib/country.js";
+import {exampleNumber, fullNumber, missingCountryCode, NumberField} from "../lib/country.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {Card, Dialog, Field, Form, toast} from "../lib/ui.js";
@@ -8,7 +8,7 @@ import {typedNumber} from "./addresses.js";
 import {Composer} from "./composer.js";
 
 /**
- * NewChat asks for a number. It looks up only a number that may lack its country code, because a chat needs the full number.
+ * NewChat asks for a number. It looks up a national one, because a chat needs the form that WhatsApp knows.
  * @param {{client: import("./client.js").Client, isEmulated: boolean, onOpen: (number: string) => void, onClose: () => void}} props
  */
 export function NewChat({client, isEmulated, onOpen, onClose}) {
@@ -17,25 +17,18 @@ export function NewChat({client, isEmulated, onOpen, onClose}) {
 
   /** @param {FormData} data */
   async function open(data) {
-    const country = defaultCountry(client.cliente);
-    const typed = checkedNumber(data.get("to"), country);
-    if (country && !typed.includes("+")) {
-      const found = await client.lookUp(typed, country);
-      if (!found.exists || !found.phone) throw new Error(found.error ? rejectionText(found.error) : unknown);
-      onOpen(found.phone);
-      return;
-    }
-
-    const number = typedNumber(typed);
+    const typed = String(data.get("to"));
+    const number = typedNumber(await fullNumber(client.cliente, typed));
     if (!number) throw missingCountryCode();
-    onOpen(number);
+    if (number === typedNumber(typed)) return onOpen(number);
+
+    const found = await client.lookUp(number);
+    if (!found.exists || !found.phone) throw new Error(found.error ? rejectionText(found.error) : unknown);
+    onOpen(found.phone);
   }
   return html`<${Dialog} title=${t("New chat")} onClose=${onClose}>
     <${Form} submit=${t("Open chat")} onSubmit=${open} onCancel=${onClose}>
-      <${Field} label=${t("Phone number")} hint=${t("Include the country code.")}>
-        <input id="to" name="to" type="tel" required autocomplete="off" placeholder=${exampleNumber} />
-      <//>
-      <${CountryField} cliente=${client.cliente} />
+      <${NumberField} cliente=${client.cliente} label=${t("Phone number")} id="to" name="to" required />
     <//>
   <//>`;
 }
@@ -45,10 +38,9 @@ export function SendOnly({inbox}) {
   const [to, setTo] = useState(""), draft = inbox.draftFor("");
   async function send() {
     const done = draft.content.sendAt ? t("Message scheduled.") : t("Message sent.");
-    const country = defaultCountry(inbox.client.cliente);
-    const isSent = await draft.send(to.trim(), (body, key) => {
-      checkedNumber(to, country); // the draft shows its error
-      return inbox.client.send(body, key, country);
+    const isSent = await draft.send(to.trim(), async (body, key) => {
+      await fullNumber(undefined, to); // such a key can't learn the account's country; the draft shows the error
+      return inbox.client.send(body, key);
     });
     if (isSent) toast(done);
   }
@@ -58,7 +50,6 @@ export function SendOnly({inbox}) {
       <input id="to" type="tel" autocomplete="off" placeholder=${exampleNumber} value=${to}
         onInput=${(/** @type {{currentTarget: HTMLInputElement}} */ e) => setTo(e.currentTarget.value)} />
     <//>
-    <${CountryField} cliente=${inbox.client.cliente} />
     <${Composer} draft=${draft} onSend=${send} />
   <//>`;
 }

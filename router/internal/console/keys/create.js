@@ -1,5 +1,6 @@
 // The dialog that creates an API key and shows its secret.
 import {hasStatus, request} from "../lib/api.js";
+import {fullNumbers} from "../lib/country.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {Button, Checkbox, Dialog, Field, Form, Notice, Secret} from "../lib/ui.js";
@@ -10,13 +11,15 @@ import {AccessFields, accessOf} from "./access.js";
 const lifetimeDays = [1, 7, 30, 90, 365];
 
 /** bodyOf returns the body of POST /keys, or throws an error that says what to correct. @param {FormData} data */
-function bodyOf(data) {
+async function bodyOf(data) {
   const days = Number(data.get("days"));
   // Phone numbers may contain spaces, so spaces don't separate chats.
   const chats = data.has("chats") ? String(data.get("chats")).split(/[,\n]/).map(chat => chat.trim()).filter(Boolean) : undefined;
   if (chats?.length === 0) throw new Error(t("Enter at least one chat."));
+
+  const access = accessOf(data);
   return {
-    name: data.get("name"), ...accessOf(data), chats,
+    name: data.get("name"), ...access, chats: chats && await fullNumbers(/\d+/.exec(String(access.clientes))?.[0], chats),
     expires_at: days ? new Date(Date.now() + days * 86_400_000).toISOString() : undefined,
   };
 }
@@ -29,7 +32,7 @@ export function CreateKey({onCreated, onClose}) {
   /** @param {FormData} data */
   async function create(data) {
     try {
-      setCreated(await request("POST", "keys", {body: bodyOf(data)}));
+      setCreated(await request("POST", "keys", {body: await bodyOf(data)}));
     } catch (e) {
       throw hasStatus(e, 409) ? new Error(t("A key with this name already exists.")) : e;
     } finally {
@@ -76,7 +79,9 @@ export function Secrets({of: key, onDone}) {
       <${Secret} label=${t("App secret")} value=${key.app_secret}
         hint=${t("It signs the webhooks that this key creates through the Cloud API routes. It won't be shown again.")} />
     </details>
-    ${key.warning && html`<${Notice} tone="warn">${t("This node doesn't require API keys, so the key has no effect yet.")}<//>`}
+    ${key.warning && html`<${Notice} tone="warn">
+      ${key.warning.includes("require API keys") ? t("This node doesn't require API keys, so the key has no effect yet.") : key.warning}
+    <//>`}
     <div class="form-actions"><${Button} kind="primary" onClick=${onDone}>${t("Done")}<//></div>
   </div>`;
 }

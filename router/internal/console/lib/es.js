@@ -26,6 +26,7 @@ export default {
   "None of the recipients can get the status.": "Ningún destinatario puede recibir el estado.",
   "Only an admin of the group or channel can do this.": "Solo un administrador del grupo o canal puede hacerlo.",
   "Sending was on hold after a backup was restored.": "Los envíos estaban en espera tras restaurar una copia de seguridad.",
+  "Start with + and the country code to be sure.": "Para evitar dudas, empieza con + y el código de país.",
   "Suspended": "Suspendida",
   "Connected, with problems": "Conectada, con problemas",
   "Connecting": "Conectando",
@@ -36,7 +37,6 @@ export default {
   "Copy it now. It won't be shown again.": "Copia este valor ahora. No se volverá a mostrar.",
   "Couldn't copy the text. Select it and copy it yourself.": "No se pudo copiar el texto. Selecciónalo y cópialo manualmente.",
   "Couldn't load this view": "No se pudo cargar esta vista",
-  "Country": "País",
   "Data sent to this account crashed a node, so the account is paused. Other accounts keep running.":
     "Esta cuenta está en pausa porque recibió datos que hicieron fallar un nodo. Las demás cuentas siguen funcionando.",
   "Dismiss": "Descartar",
@@ -135,8 +135,7 @@ export default {
   "Too many connection attempts. The account will retry automatically.":
     "Hubo demasiados intentos de conexión. La cuenta volverá a intentarlo automáticamente.",
   "Try again": "Reintentar",
-  "Two letters, such as AR. Numbers from there need no country code.":
-    "Dos letras, como AR. Los números de ese país no necesitan el código de país.",
+  "Understood as {number}.": "Se interpreta como {number}.",
   "Unlinked": "Desvinculada",
   "Waiting for its turn": "Esperando su turno",
   "Waiting to retry": "Esperando para reintentar",
@@ -157,6 +156,7 @@ export default {
     "WhatsApp ya no acepta esta versión del cliente. Los nodos buscan una más reciente cada 10 minutos.",
   "WhatsApp rejected the message.": "WhatsApp rechazó el mensaje.",
   "just now": "ahora",
+  "Which number do you mean?": "¿A qué número te refieres?",
   "{n} webhooks are failing": "{n} webhooks están fallando",
   "connection to WhatsApp was lost": "se perdió la conexión con WhatsApp",
   "connect to WhatsApp:": "no se pudo conectar con WhatsApp:",
@@ -254,4 +254,5 @@ export default {
   "tls: first record does not look like a TLS handshake": "el servidor no usa HTTPS en este puerto",
   "http: server gave HTTP response to HTTPS client": "el servidor no usa HTTPS en este puerto",
   "Enter a phone number with its country code, such as {example}.": "Escribe un número de teléfono con su código de país, como {example}.",
+  "{text} may be {first} or {second}. Use the one that you mean.": "{text} puede ser {first} o {second}. Usa el que corresponda.",
 };

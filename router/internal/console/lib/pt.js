@@ -26,6 +26,7 @@ export default {
   "None of the recipients can get the status.": "Nenhum dos destinatários pode receber o status.",
   "Only an admin of the group or channel can do this.": "Só um admin do grupo ou do canal pode fazer isso.",
   "Sending was on hold after a backup was restored.": "Os envios estavam em espera após a restauração de um backup.",
+  "Start with + and the country code to be sure.": "Para evitar dúvidas, comece com + e o código do país.",
   "Suspended": "Suspensa",
   "Connected, with problems": "Conectada, com problemas",
   "Connecting": "Conectando",
@@ -36,7 +37,6 @@ export default {
   "Copy it now. It won't be shown again.": "Copie agora. Este valor não será mostrado de novo.",
   "Couldn't copy the text. Select it and copy it yourself.": "Não foi possível copiar o texto. Selecione e copie manualmente.",
   "Couldn't load this view": "Não foi possível carregar esta tela",
-  "Country": "País",
   "Data sent to this account crashed a node, so the account is paused. Other accounts keep running.":
     "Dados enviados a esta conta derrubaram um nó, por isso ela está pausada. As outras contas continuam funcionando.",
   "Dismiss": "Fechar",
@@ -135,8 +135,7 @@ export default {
   "Too many connection attempts. The account will retry automatically.":
     "Muitas tentativas de conexão. A conta tentará de novo automaticamente.",
   "Try again": "Tentar de novo",
-  "Two letters, such as AR. Numbers from there need no country code.":
-    "Duas letras, como BR. Os números desse país dispensam o código do país.",
+  "Understood as {number}.": "Entendido como {number}.",
   "Unlinked": "Desvinculada",
   "Waiting for its turn": "Aguardando a vez",
   "Waiting to retry": "Aguardando nova tentativa",
@@ -158,6 +157,7 @@ export default {
     "O WhatsApp não aceita mais esta versão do cliente. Os nós procuram uma mais recente a cada 10 minutos.",
   "WhatsApp rejected the message.": "O WhatsApp rejeitou a mensagem.",
   "just now": "agora mesmo",
+  "Which number do you mean?": "Qual é o número certo?",
   "{n} webhooks are failing": "{n} webhooks estão falhando",
   "connection to WhatsApp was lost": "a conexão com o WhatsApp caiu",
   "connect to WhatsApp:": "não foi possível conectar ao WhatsApp:",
@@ -257,4 +257,5 @@ export default {
   "tls: first record does not look like a TLS handshake": "o servidor não usa HTTPS nesta porta",
   "http: server gave HTTP response to HTTPS client": "o servidor não usa HTTPS nesta porta",
   "Enter a phone number with its country code, such as {example}.": "Digite um telefone com o código do país, como {example}.",
+  "{text} may be {first} or {second}. Use the one that you mean.": "{text} pode ser {first} ou {second}. Use o número certo.",
 };

@@ -39,24 +39,29 @@ export const hasLeft = item => item.state === "sent" || item.state === "sending"
 /** @param {Item} item */
 const isQueued = item => item.state === "queued";
 
-/** @template T @param {T[]} list @param {(entry: T) => string | undefined} personOf */
-function byPerson(list, personOf) {
+/** @param {Item} item */
+const isLive = item => isQueued(item) || hasLeft(item);
+
+/** @template T @param {T[]} list @param {(entry: T) => string | undefined} keyOf */
+function groupBy(list, keyOf) {
   /** @type {Map<string | undefined, T[]>} */
   const groups = new Map();
   for (const entry of list) {
-    const person = personOf(entry);
-    if (person) groups.set(person, [...groups.get(person) ?? [], entry]);
+    const key = keyOf(entry);
+    if (!key) continue;
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key)?.push(entry);
   }
   return groups;
 }
 
 /** @param {Plan} plan @param {Record<string, Choice | undefined>} choices by the lines' keys @returns {Line[]} */
 export function compare(plan, choices) {
-  const items = byPerson(plan.items, item => item.person);
-  const otherItems = byPerson(plan.otherItems, item => item.person);
+  const items = groupBy(plan.items, item => item.person);
+  const otherItems = groupBy(plan.otherItems, item => item.person);
   const lines = readRows(plan, choices, items);
 
-  for (const [person, theirLines] of byPerson(lines.filter(line => line.status === "ok"), line => line.check?.person)) {
+  for (const [person, theirLines] of groupBy(lines.filter(line => line.status === "ok"), line => line.check?.person)) {
     match(theirLines, items.get(person) ?? [], plan, choices);
     for (const line of theirLines) {
       line.latestID = items.get(person)?.at(-1)?.id;
@@ -64,7 +69,9 @@ export function compare(plan, choices) {
     }
   }
 
-  const struck = byPerson(lines.filter(line => line.status === "struck"), line => line.check?.person);
+  matchRetyped(lines, plan.items);
+
+  const struck = groupBy(lines.filter(line => line.status === "struck"), line => line.check?.person);
   const matched = new Set(lines.map(line => line.old));
   for (const old of plan.items) {
     const isStruck = struck.get(old.person)?.some(line => line.message?.text === old.text);
@@ -95,7 +102,7 @@ function readRows({messages, draft}, choices, items) {
     if (missing.length > 0) return "missing";
     if (struck && !choices[row]?.selected) return "struck";
 
-    const hasSeveral = (items.get(check.person) ?? []).filter(item => isQueued(item) || hasLeft(item)).length > 1;
+    const hasSeveral = (items.get(check.person) ?? []).filter(isLive).length > 1;
     const identity = draft.allowSeveral || hasSeveral ? `${check.person} ${text}` : check.person;
     if (seen.has(identity)) return "repeated";
     if (choices[row]?.selected !== false) seen.add(identity);
@@ -104,12 +111,47 @@ function readRows({messages, draft}, choices, items) {
 
   // An option that has an item, but no row of its own, was picked when the sheet was loaded before.
   const withRow = new Set(messages.map(({check}) => check.person));
-  return messages.map(message => {
+  const lines = messages.map(message => {
     const picked = choices[message.row]?.number;
     const option = message.options.find(({number, person}) => picked ? number === picked : items.has(person) && !withRow.has(person));
     const check = option ?? message.check;
-    return {key: String(message.row), message, check, status: statusOf(message, check)};
+    return {key: String(message.row), message, check, status: ""};
   });
+
+  // Of several rows with one number, the one that has an item is no repeat, wherever it stands.
+  const ranked = lines.map(line => {
+    const theirs = (items.get(line.check.person) ?? []).filter(isLive);
+    return {line, score: Math.max(0, ...theirs.map(item => similarity(line.message, item)))};
+  });
+  for (const {line} of ranked.sort((a, b) => b.score - a.score)) line.status = statusOf(line.message, line.check);
+  return lines;
+}
+
+/**
+ * matchRetyped pairs a row with the item that was queued for its mistyped number. Their text must be unique on both sides.
+ * @param {Line[]} lines @param {Item[]} items
+ */
+function matchRetyped(lines, items) {
+  const itemsByText = groupBy(items.filter(isLive), item => item.text ?? undefined);
+  const matched = new Set(lines.map(line => line.old));
+
+  for (const [text, [line, ...otherLines]] of groupBy(lines, ({message}) => message?.text)) {
+    const [item, ...otherItems] = itemsByText.get(text) ?? [];
+    const isNew = !line.old && (line.status === "ok" || line.status === "dropped");
+    if (!isNew || !item || otherLines.length + otherItems.length > 0 || !isQueued(item) || matched.has(item)) continue;
+
+    if (isWithin(2, item.person ?? "", line.check?.person ?? "")) {
+      line.old = item;
+      line.status = "changed";
+    }
+  }
+}
+
+/** isWithin reports whether so many edits turn a into b. @param {number} edits @param {string} a @param {string} b @returns {boolean} */
+function isWithin(edits, a, b) {
+  if (!a || !b) return a.length + b.length <= edits;
+  if (a[0] === b[0]) return isWithin(edits, a.slice(1), b.slice(1));
+  return edits > 0 && [[1, 1], [1, 0], [0, 1]].some(([i, j]) => isWithin(edits - 1, a.slice(i), b.slice(j)));
 }
 
 /**
@@ -123,7 +165,7 @@ function match(lines, items, plan, choices) {
 
   // The most similar texts are paired first, so that a change to one of two appointments leaves the other alone.
   const pairs = lines.flatMap(line => candidates.map(item => ({
-    line, item, score: choices[line.key]?.oldID === item.id ? 4 : similarity(line.message?.text ?? "", item),
+    line, item, score: choices[line.key]?.oldID === item.id ? 4 : similarity(line.message, item),
   })));
   const free = new Set(candidates);
   for (const {line, item} of pairs.sort((a, b) => b.score - a.score)) {
@@ -140,14 +182,18 @@ function match(lines, items, plan, choices) {
   }
 }
 
-/** similarity is 3 for the same text, and otherwise the share of common words. @param {string} text @param {Item} item */
-function similarity(text, item) {
+/**
+ * similarity is 3 for the same text. Otherwise it is the share of common words, and 1 more for the same name.
+ * @param {Message | undefined} message @param {Item} item
+ */
+function similarity(message, item) {
+  const {text = "", name = ""} = message ?? {};
   if (text === item.text) return 3;
   if (item.state === "canceled") return 2; // its text is gone, and its replacement was interrupted
 
   const words = new Set(text.split(/\s+/));
   const others = (item.text ?? "").split(/\s+/);
-  return others.filter(word => words.has(word)).length / others.length;
+  return others.filter(word => words.has(word)).length / others.length + (name && item.callback_data?.endsWith(`: ${name}`) ? 1 : 0);
 }
 
 /** hasSameTimes treats all starts that have passed as equal. @param {Item} item @param {Plan} plan */

@@ -9,7 +9,8 @@ import {dateColumns, dayNames} from "./dates.js";
 import {Select, Source, Template} from "./fields.js";
 import {makePlan} from "./plan.js";
 import {countries, encodings, guessCountry, guessEncoding, guessLocale, localesWith, zone} from "./regions.js";
-import {rememberChoices, rememberedDraft, rememberedRoles} from "./remembered.js";
+import {rememberChoices, rememberedDraft, rememberedLead, rememberedRoles} from "./remembered.js";
+import {leadOf, timesFor} from "./sendday.js";
 import {badField, cellOf, filled, guessHeader, guessName, guessPhone, isPhone, markStruck, maxHeaderRow, tableOf} from "./table.js";
 import {warningsOf} from "./warnings.js";
 
@@ -78,8 +79,10 @@ function validate({text, sendAt, expiresAt}, columns, existing) {
   if (new Date(expiresAt).getTime() <= Math.max(start, now)) throw new Error(t("The expiry must be in the future, and after the start."));
 }
 
-/** @param {{cliente: string, resumed?: Draft, corrected?: Partial<Draft>, onPlan: (plan: import("./plan.js").Plan) => void}} props */
-export function BatchForm({cliente, resumed, corrected, onPlan}) {
+/**
+ * @param {{me: Me, cliente: string, resumed?: Draft, corrected?: Partial<Draft>, onPlan: (plan: import("./plan.js").Plan) => void}} props
+ */
+export function BatchForm({me, cliente, resumed, corrected, onPlan}) {
   const [source, setSource] = useState(/** @type {File | string} */ (""));
   const [draft, setDraft] = useState(() => firstDraft(cliente, resumed, corrected));
   const change = (/** @type {Partial<Draft>} */ changes) => setDraft(old => ({...old, ...changes}));
@@ -102,20 +105,34 @@ export function BatchForm({cliente, resumed, corrected, onPlan}) {
   const {phone, filterColumn} = roles;
 
   const dates = useMemo(() => dateColumns(table, locale), [table, locale]);
-  const days = dayNames(dates.find(({name}) => name === filterColumn));
+  const dayColumn = dates.find(({name}) => name === filterColumn);
+  const days = dayNames(dayColumn);
   const values = rows.map(row => days.get(row.row) ?? cellOf(row, columns, filterColumn));
   const selected = rows.filter((_, i) => !filterColumn || values[i] === draft.filterValue);
+
+  const dayOf = (/** @type {string} */ value) => dayColumn?.days.get(rows[values.indexOf(value)]?.row);
+  const chosenDay = dayOf(draft.filterValue);
+  const isExisting = Boolean(resumed ?? corrected);
+
+  /** chooseValue moves a new batch's times with its day. The first choice leaves a typed time alone. @param {string} filterValue */
+  function chooseValue(filterValue) {
+    const day = dayOf(filterValue);
+    const usualLead = draft.sendAt === rememberedDraft(cliente).sendAt ? rememberedLead(cliente) : undefined;
+    const lead = chosenDay && draft.sendAt ? leadOf(draft.sendAt, chosenDay) : usualLead;
+    change({filterValue, ...day && lead !== undefined && !isExisting ? timesFor(draft, day, lead) : {}});
+  }
 
   async function submit() {
     const complete = withDefaults({...draft, ...roles, country, locale});
     validate(complete, columns, resumed ?? corrected);
 
     // With a number among the column names, the text's fields are a person's cells. A correction doesn't change the usual hour.
-    const sendAt = resumed || corrected ? rememberedDraft(cliente).sendAt : draft.sendAt;
-    if (!columns.some(isPhone)) rememberChoices(cliente, {...draft, sendAt}, roles, columns);
+    const sendAt = isExisting ? rememberedDraft(cliente).sendAt : draft.sendAt;
+    const lead = chosenDay ? leadOf(draft.sendAt, chosenDay) : undefined;
+    if (!columns.some(isPhone)) rememberChoices(cliente, {...draft, sendAt}, roles, columns, lead);
 
     const warnings = warningsOf(table, selected, dates, complete);
-    const plan = await makePlan(cliente, {columns, rows: markStruck({columns, rows: selected}, complete)}, complete);
+    const plan = await makePlan(cliente, {columns, rows: markStruck({columns, rows: selected}, complete)}, complete, me.isEmulated);
     onPlan({...plan, otherValues: otherValues(values, complete), sheetName: sheet?.name ?? "", warnings});
   }
 
@@ -169,7 +186,7 @@ export function BatchForm({cliente, resumed, corrected, onPlan}) {
           options=${countries} />
         <${Select} label=${t("Send to")} ...${choice("filterColumn", {filterValue: ""})} value=${filterColumn || none}
           options=${[[none, t("All rows")], ...columns.map(name => [name, t("Rows where {name} is…", {name})])]} />
-        ${filterColumn && html`<${Select} label=${filterColumn} ...${choice("filterValue")}
+        ${filterColumn && html`<${Select} label=${filterColumn} ...${choice("filterValue")} onChange=${chooseValue}
           options=${pairs(filled([...new Set(values)]))} />`}
       </div>
       ${Boolean(sheet.hiddenRows) && html`<${Notice}>${t("Hidden rows, which get no message: {count}.", {count: sheet.hiddenRows})}<//>`}
@@ -177,6 +194,7 @@ export function BatchForm({cliente, resumed, corrected, onPlan}) {
         onChange=${(/** @type {Edit} */ e) => change({allowSeveral: e.currentTarget.checked})} />
     <//>
     <${Card} title=${t("2. Message")}>
+      ${corrected?.text === "" && html`<${Notice}>${t("This browser doesn't know this batch's text. Write it again.")}<//>`}
       <${Template} text=${draft.text} columns=${columns} example=${selected[0]} onChange=${choice("text").onChange} />
     <//>
     <${Card} title=${t("3. When")} description=${t("Time zone: {zone}", {zone})}><div class="columns">

@@ -3,6 +3,7 @@ import {nullOn, request} from "../lib/api.js";
 import {formatInput, isSameDay} from "../lib/format.js";
 import {hasLeft} from "./compare.js";
 import {patiently} from "./queue.js";
+import {rememberedText} from "./remembered.js";
 import {cellOf, fill} from "./table.js";
 import {replacedItems} from "./unfinished.js";
 
@@ -27,8 +28,11 @@ import {replacedItems} from "./unfinished.js";
 const numbersPerCheck = 500;
 const concurrentReads = 4;
 
-/** @param {string} cliente @param {import("./table.js").Table} table @param {Draft} draft */
-export async function makePlan(cliente, {columns, rows}, draft) {
+/** The emulator's phones are in a range that no numbering plan has. */
+const emulatedNumber = /^\+549?110000\d{4}$/;
+
+/** @param {string} cliente @param {import("./table.js").Table} table @param {Draft} draft @param {boolean} isEmulated */
+export async function makePlan(cliente, {columns, rows}, draft, isEmulated) {
   const phoneColumn = columns.indexOf(draft.phone);
   const cells = rows.map(row => row.exact[phoneColumn]?.trim().replace(/^'/, "") ?? "");
   const checks = await checkAll(cliente, cells, {default_country: draft.country, national: true});
@@ -42,6 +46,10 @@ export async function makePlan(cliente, {columns, rows}, draft) {
   const numbers = [...new Set([...checks.flatMap(optionsOf), ...allItems.map(numberOf)])];
   const byNumber = new Map((await checkAll(cliente, numbers, {allow_unlisted: true})).map(check => [check.to, check]));
   for (const item of allItems) item.person = byNumber.get(numberOf(item))?.person;
+  for (const [i, {to, unlisted_number: number = ""}] of checks.entries()) {
+    const allowed = isEmulated && emulatedNumber.test(number) && byNumber.get(number);
+    if (allowed) checks[i] = {...allowed, to};
+  }
 
   /** @type {Message[]} */
   const messages = rows.map((row, i) => ({
@@ -63,10 +71,21 @@ export function forecast(cliente, {sendAt}, items, newChats) {
   return checkRecipients(cliente, {to: [], forecast: {items, new_chats: newChats, send_at: new Date(sendAt).toISOString()}});
 }
 
-/** scheduleOf returns the form's fields that address an existing batch. @param {string} cliente @param {string} tag */
-export async function scheduleOf(cliente, tag) {
-  const item = (await listItems(cliente, {tag})).at(-1);
-  return item ? {tag, sendAt: formatInput(Date.parse(item.send_at)), expiresAt: formatInput(Date.parse(item.expires_at))} : {tag};
+/**
+ * daysOf returns the form's fields for each day on which a batch has queued messages, or else for its last day.
+ * @param {string} cliente @param {string} tag @returns {Promise<Partial<Draft>[]>}
+ */
+export async function daysOf(cliente, tag) {
+  const items = await listItems(cliente, {tag});
+  if (items.length === 0) return [{tag, text: ""}];
+
+  const queued = items.filter(item => item.state === "queued");
+  const lastByDay = new Map((queued.length ? queued : items.slice(-1)).map(item => [new Date(item.send_at).toDateString(), item]));
+  return [...lastByDay.values()].sort((a, b) => a.send_at.localeCompare(b.send_at)).map(last => {
+    const batch = {tag, sendAt: formatInput(Date.parse(last.send_at)), expiresAt: formatInput(Date.parse(last.expires_at))};
+    const messages = queued.filter(item => isSameDay(item.send_at, last.send_at)).map(item => item.text ?? "");
+    return {...batch, text: rememberedText(cliente, batch, messages)};
+  });
 }
 
 /** @param {Check} check */

@@ -1,6 +1,5 @@
 // Shows what a batch will send, and queues it.
 import {messageOf} from "../lib/api.js";
-import {rememberCountry} from "../lib/country.js";
 import {formatCount} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useLayoutEffect, useMemo, useRef, useState} from "../lib/preact.js";
@@ -9,6 +8,7 @@ import {Button, Card, Notice} from "../lib/ui.js";
 import {compare} from "./compare.js";
 import {Outlook} from "./outlook.js";
 import {queue} from "./queue.js";
+import {rememberQueued} from "./remembered.js";
 import {downloadRows, Rows} from "./rows.js";
 import {describe} from "./statuses.js";
 
@@ -37,7 +37,7 @@ export function Preview({cliente, ownNumber, plan, onBack}) {
   async function start() {
     setState("queuing");
     try {
-      rememberCountry(cliente, plan.draft.country);
+      rememberQueued(cliente, plan.draft, plan.columns);
       await queue(cliente, plan, lines, controller.signal, () => setDone(n => n + 1));
       setState("done");
     } catch (e) {

@@ -1,7 +1,7 @@
 // The countries and regional formats that the form offers. Their names come from the browser.
-import {request} from "../lib/api.js";
-import {defaultCountry} from "../lib/country.js";
+import {accountCountry} from "../lib/country.js";
 import {language, t} from "../lib/i18n.js";
+import {rememberedCountry} from "./remembered.js";
 
 export const zone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
@@ -35,10 +35,9 @@ export const localesWith = (...others) => optionsOf([...new Set([...localeCodes,
  * @param {string} cliente
  */
 export async function guessCountry(cliente) {
-  /** @type {import("#api").RecipientChecks} */
-  const {account_country: own} = await request("POST", "outbox/check", {cliente, body: {to: []}});
+  const own = await accountCountry(cliente);
   const local = codes.find(code => /** @type {any} */ (new Intl.Locale(`und-${code}`)).getTimeZones?.()?.includes(zone));
-  return [defaultCountry(cliente), own, local, new Intl.Locale(browserLocale).region].find(code => code && codes.includes(code)) ?? "";
+  return [rememberedCountry(cliente), own, local, new Intl.Locale(browserLocale).region].find(code => code && codes.includes(code)) ?? "";
 }
 
 /** guessLocale returns a format that a country's people read correctly. To most, the US's 1/6 is in June. @param {string} country */

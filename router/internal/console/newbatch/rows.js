@@ -76,6 +76,7 @@ function recipientCell({line, choose}) {
   return html`
     <strong>${check.number ?? cell}</strong>
     ${check.number && check.number !== cell && html`<small>${check.corrected ? t("Corrected from {cell}", {cell}) : cell}</small>`}
+    ${old && old.person !== check.person && html`<small>${t("Earlier number: {number}", {number: old.to})}</small>`}
     ${choose && message.options.map(({number}) => number && number !== check.number && html`
       <${Button} small onClick=${() => choose([line], {number})}>
         ${message.options.length > 1 ? t("Use {number}", {number}) : t("Send anyway")}

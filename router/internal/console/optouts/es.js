@@ -1,4 +1,5 @@
 export default {
+  "A number from another country needs + and its country code.": "Un número de otro país necesita + y su código de país.",
   "Actions": "Acciones",
   "Add numbers": "Agregar números",
   "Add to the list": "Agregar a la lista",
@@ -7,7 +8,6 @@ export default {
   "Check a full number": "Consultar un número completo",
   "Close": "Cerrar",
   "Hidden number": "Número oculto",
-  "Include the country code.": "Incluye el código de país.",
   "No one has opted out": "Nadie se dio de baja",
   "Numbers that may protect nobody: {n}": "Números que quizá no protejan a nadie: {n}",
   "One per line. You can paste a column from a spreadsheet.": "Uno por línea. Puedes pegar una columna de una hoja de cálculo.",
@@ -26,9 +26,10 @@ export default {
     "La cuenta podrá volver a escribirle a esta persona. Hazlo solo si te lo pidió.",
   "The lines that remain aren't valid numbers. Check their country code, or start them with +.":
     "Las líneas que quedan no son números válidos. Revisa el código de país, o empiézalas con +.",
-  "They are on the list. If one is wrong, correct it or choose its country below, and add it again.":
-    "Están en la lista. Si alguno es incorrecto, corrígelo o elige su país abajo, y agrégalo de nuevo.",
+  "They are on the list. If one is wrong, correct it, and add it again.":
+    "Están en la lista. Si alguno está mal, corrígelo y agrégalo de nuevo.",
   "This number isn't on the list": "Este número no está en la lista",
+  "Which number do you mean?": "¿A qué número te refieres?",
   "Wrote a keyword": "Escribió una palabra clave",
   "{input} is stored as {phone}.": "{input} se guardó como {phone}.",
   "The account has chats with people who hide their number, and can't tell whether they are on this list.":

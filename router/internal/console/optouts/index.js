@@ -1,6 +1,6 @@
 // An account's opt-out list.
 import {nullOn, request} from "../lib/api.js";
-import {defaultCountry} from "../lib/country.js";
+import {readingsOf} from "../lib/country.js";
 import {formatDateTime, formatPhone} from "../lib/format.js";
 import {useDebounced, useLoad, usePages} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
@@ -20,9 +20,9 @@ export default function OptOuts({me, cliente}) {
   const number = useDebounced(typed.trim());
   const pages = usePages("opt-outs", "opt_outs", {cliente, query: {limit: 50}, every: 10_000});
   const found = useLoad(async signal => {
-    const options = {cliente, query: {default_country: defaultCountry(cliente)}, signal};
-    const entry = number && await request("GET", `opt-outs/${encodeURIComponent(number)}`, options).catch(nullOn(400, 404));
-    return entry ? [entry] : [];
+    const readings = number ? await readingsOf(cliente, number) : [];
+    const entries = readings.map(to => request("GET", `opt-outs/${encodeURIComponent(to)}`, {cliente, signal}).catch(nullOn(400, 404)));
+    return (await Promise.all(entries)).filter(Boolean);
   }, [cliente, number]);
   const reload = () => Promise.all([pages.reload(), found.reload()]);
 
@@ -58,7 +58,7 @@ export default function OptOuts({me, cliente}) {
       <${Table} label=${t("Opt-outs")} columns=${columns} rows=${entries} rowKey=${keyOf} />
       ${!number && html`<${LoadMore} of=${pages} />`}` : html`
       <${Empty} icon="ban" title=${number ? t("This number isn't on the list") : t("No one has opted out")}>
-        ${number ? t("Include the country code.") : t("People on this list get no messages from this account.")}
+        ${number ? t("A number from another country needs + and its country code.") : t("People on this list get no messages from this account.")}
       <//>`}
     <//></div>
     ${isPasting && html`<${PasteDialog} cliente=${cliente} onAdded=${reload} onClose=${() => setPasting(false)} />`}`;

@@ -1,5 +1,6 @@
 // Brazilian Portuguese translations, keyed by the English text.
 export default {
+  "A number from another country needs + and its country code.": "Um número de outro país precisa de + e do código do país.",
   "Actions": "Ações",
   "Add numbers": "Adicionar números",
   "Add to the list": "Adicionar à lista",
@@ -8,7 +9,6 @@ export default {
   "Check a full number": "Consultar um número completo",
   "Close": "Fechar",
   "Hidden number": "Número oculto",
-  "Include the country code.": "Inclua o código do país.",
   "No one has opted out": "Ninguém se descadastrou",
   "Numbers that may protect nobody: {n}": "Números que talvez não protejam ninguém: {n}",
   "One per line. You can paste a column from a spreadsheet.": "Um por linha. Você pode colar uma coluna de uma planilha.",
@@ -27,9 +27,10 @@ export default {
     "A conta poderá voltar a escrever para esta pessoa. Só faça isso se ela tiver pedido.",
   "The lines that remain aren't valid numbers. Check their country code, or start them with +.":
     "As linhas que restaram não são números válidos. Confira o código do país ou comece com +.",
-  "They are on the list. If one is wrong, correct it or choose its country below, and add it again.":
-    "Eles estão na lista. Se algum estiver errado, corrija-o ou escolha o país abaixo, e adicione de novo.",
+  "They are on the list. If one is wrong, correct it, and add it again.":
+    "Eles estão na lista. Se algum estiver errado, corrija e adicione de novo.",
   "This number isn't on the list": "Este número não está na lista",
+  "Which number do you mean?": "Qual é o número certo?",
   "Wrote a keyword": "Enviou uma palavra-chave",
   "{input} is stored as {phone}.": "{input} foi salvo como {phone}.",
   "The account has chats with people who hide their number, and can't tell whether they are on this list.":

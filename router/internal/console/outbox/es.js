@@ -1,6 +1,5 @@
 export default {
   "A newer message to this person took its place.": "Un mensaje más reciente para esta persona ocupó su lugar.",
-  "A phone number with its country code, or a group's ID.": "Un número de teléfono con el código de país, o el ID de un grupo.",
   "Accepted on a retry": "Aceptado al reintentar",
   "Actions": "Acciones",
   "Actions for {name}": "Acciones para {name}",
@@ -54,6 +53,7 @@ export default {
   "Opted out|items": "Bajas",
   "Outbox": "Bandeja de salida",
   "People who have answered or opted out aren't listed.": "No aparecen quienes respondieron o se dieron de baja.",
+  "Phone number or group ID": "Teléfono o ID de grupo",
   "Played|message": "Reproducido",
   "Queued|item": "En cola",
   "Queued|items": "En cola",

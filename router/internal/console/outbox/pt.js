@@ -1,7 +1,6 @@
 // Brazilian Portuguese translations, keyed by the English text.
 export default {
   "A newer message to this person took its place.": "Uma mensagem mais recente para esta pessoa a substituiu.",
-  "A phone number with its country code, or a group's ID.": "Um telefone com o código do país ou o ID de um grupo.",
   "Accepted on a retry": "Aceita em nova tentativa",
   "Actions": "Ações",
   "Actions for {name}": "Ações para {name}",
@@ -55,6 +54,7 @@ export default {
   "Opted out|items": "Descadastrados",
   "Outbox": "Fila de envio",
   "People who have answered or opted out aren't listed.": "Quem respondeu ou se descadastrou não aparece na lista.",
+  "Phone number or group ID": "Telefone ou ID do grupo",
   "Played|message": "Reproduzida",
   "Queued|item": "Na fila",
   "Queued|items": "Na fila",

@@ -1,7 +1,7 @@
 // The dialog that adds a text to the outbox.
 import {newIdempotencyKey, request} from "../lib/api.js";
 import {rejectionText} from "../lib/causes.js";
-import {checkedNumber, CountryField, defaultCountry, exampleNumber} from "../lib/country.js";
+import {fullNumber, NumberField} from "../lib/country.js";
 import {formatDateTime} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useRef} from "../lib/preact.js";
@@ -17,8 +17,8 @@ export function ScheduleDialog({cliente, onAdded, onClose}) {
     // The API would send such a text at once, but a past time is more likely a slip than a wish.
     if (due && due.getTime() < Date.now() - 60_000) throw new Error(t("That time has passed. Clear it to send the text now."));
     const tag = String(data.get("tag")).trim() || undefined;
-    const to = checkedNumber(data.get("to"), defaultCountry(cliente));
-    const body = {to, default_country: defaultCountry(cliente), message: data.get("message"), send_at: due?.toISOString(), tag};
+    const to = await fullNumber(cliente, data.get("to"));
+    const body = {to, message: data.get("message"), send_at: due?.toISOString(), tag};
     // Submitting the same text again after an error keeps its key, so that it can't be added twice.
     if (last.current.body !== JSON.stringify(body)) last.current = {body: JSON.stringify(body), key: newIdempotencyKey()};
     const item = await request("POST", "outbox", {cliente, body, headers: {"Idempotency-Key": last.current.key}})
@@ -32,10 +32,7 @@ export function ScheduleDialog({cliente, onAdded, onClose}) {
   const zone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
   return html`<${Dialog} title=${t("Schedule a text")} onClose=${onClose}>
     <${Form} submit=${t("Add to outbox")} onSubmit=${submit} onCancel=${onClose}>
-      <${Field} label=${t("Recipient")} hint=${t("A phone number with its country code, or a group's ID.")}>
-        <input name="to" required autocomplete="off" placeholder=${exampleNumber} />
-      <//>
-      <${CountryField} cliente=${cliente} />
+      <${NumberField} cliente=${cliente} label=${t("Phone number or group ID")} name="to" type="text" required />
       <${Field} label=${t("Message")}><textarea name="message" required rows="4" dir="auto"></textarea><//>
       <${Field} label=${t("Send at")} optional hint=${t("Time zone: {zone}. Leave it empty to send as soon as possible.", {zone})}>
         <input name="send_at" type="datetime-local" max="9999-12-31T23:59" />

@@ -1,5 +1,6 @@
 // An account's settings. Each section is a form of its own.
 import {request} from "../lib/api.js";
+import {fullNumber} from "../lib/country.js";
 import {useGet} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useLayoutEffect, useRef, useState} from "../lib/preact.js";
@@ -43,7 +44,10 @@ function Section({section: {id, title, description, Fields, read}, cliente, init
   /** @param {FormData} data */
   async function save(data) {
     const changed = Object.entries(read(data)).filter(([name, value]) => JSON.stringify(value) !== JSON.stringify(before.current[name]));
-    const saved = await request("PATCH", "session/settings", {cliente, body: Object.fromEntries(changed)});
+    const body = Object.fromEntries(changed);
+    if (body.expected_phone) body.expected_phone = await fullNumber(cliente, body.expected_phone);
+
+    const saved = await request("PATCH", "session/settings", {cliente, body});
     setSaved({settings: saved, version: version + 1}); // a new version replaces the fields, which then show what the node stored
     if (element.current?.contains(document.activeElement)) element.current.querySelector("button")?.focus();
     toast(t("Settings saved."));

@@ -1,5 +1,4 @@
 // The groups of settings. Each has its fields, and a function that converts their values to the API's.
-import {checkedNumber} from "../lib/country.js";
 import {language, t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {Checkbox, Field} from "../lib/ui.js";
@@ -89,7 +88,7 @@ export const sections = [{
   read: data => ({
     keep_active: data.has("keep_active"),
     recover_missed: data.has("recover_missed"),
-    expected_phone: checkedNumber(data.get("expected_phone")) || null,
+    expected_phone: text(data, "expected_phone").trim() || null,
   }),
 }, {
   id: "incoming",

@@ -1,4 +1,5 @@
 // The dialog that creates or edits a webhook.
+import {fullNumbers} from "../lib/country.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {Dialog, Field, Form} from "../lib/ui.js";
@@ -35,18 +36,19 @@ const parsers = {
 /**
  * WebhookForm calls onSave with only the fields that the user has changed. That keeps another user's concurrent change, and values
  * that don't survive being shown as text.
- * @param {{webhook?: import("#api").Webhook, onSave: (body: object) => Promise<void>, onClose: () => void}} props
+ * @param {{cliente?: string, webhook?: import("#api").Webhook, onSave: (body: object) => Promise<void>, onClose: () => void}} props
  */
-export function WebhookForm({webhook, onSave, onClose}) {
+export function WebhookForm({cliente, webhook, onSave, onClose}) {
   const w = webhook ?? defaults;
   const [events, setEvents] = useState(w.events);
   const [changed] = useState(new Set());
 
   /** @param {FormData} data */
-  function submit(data) {
+  async function submit(data) {
     if (!events.length) throw new Error(t("Choose at least one event."));
     const fields = Object.entries(parsers).filter(([name]) => changed.has(name) || !webhook && name === "url");
     const body = Object.fromEntries(fields.map(([name, parse]) => [name, parse(String(data.get(name)))]));
+    if (body.ignore) body.ignore = await fullNumbers(cliente, linesOf(String(data.get("ignore"))));
     Object.assign(body, readBotOptions(data, changed));
     return onSave(events === w.events ? body : {...body, events});
   }

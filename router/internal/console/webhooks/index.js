@@ -40,7 +40,7 @@ export default function Webhooks({me, cliente}) {
       pages.reload();
       showSecret(created);
     }
-    setDialog(html`<${WebhookForm} onSave=${create} onClose=${close} />`);
+    setDialog(html`<${WebhookForm} cliente=${cliente} onSave=${create} onClose=${close} />`);
   }
 
   /** @param {typeof ChatwootForm} form @param {string} success */
@@ -52,7 +52,7 @@ export default function Webhooks({me, cliente}) {
       close();
       toast(success);
     }
-    setDialog(html`<${form} onSave=${create} onClose=${close} />`);
+    setDialog(html`<${form} cliente=${cliente} onSave=${create} onClose=${close} />`);
   }
 
   const addBridge = () => connect(ChatwootForm, t("Chatwoot is connected."));
@@ -66,7 +66,7 @@ export default function Webhooks({me, cliente}) {
       close();
       toast(t("Webhook saved."));
     }
-    setDialog(html`<${w.chatwoot ? ChatwootForm : w.s3 ? BucketForm : WebhookForm} webhook=${w} onSave=${save} onClose=${close} />`);
+    setDialog(html`<${w.chatwoot ? ChatwootForm : w.s3 ? BucketForm : WebhookForm} webhook=${w} cliente=${cliente} onSave=${save} onClose=${close} />`);
   }
 
   /** @param {Webhook} w */
