@@ -10904,6 +10904,7 @@ components:
       required: [id, cliente_id, url, events, headers, metadata, ignore, signature, format, media, timeout_seconds, enabled, paused, reason,
         created_at, failing_since, last_answer, waiting, dead]
       properties:
+        warning: {type: string, description: "A probable mistake in the request that has created or changed the webhook."}
         id: {type: string}
         cliente_id: {type: [integer, "null"], description: "The account's ID, or `null` if the webhook covers all accounts."}
         url: {type: string, description: "The endpoint. It is empty if the webhook's stored settings are damaged; see `reason`."}

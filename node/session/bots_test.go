@@ -22,7 +22,7 @@ func TestUnusedBotFeaturesCostNoQueries(t *testing.T) {
 	fx.must(err)
 	fx.receiveMessage(acct, friend, phone.SendRequest{To: mine, Text: "Thanks"}) // messages are handled in order
 
-	if n := acct.ruleQueryCount(); n != 1 { // which tells whether the phone's message is a greeting
+	if n := acct.ruleQueryCount(); n != 2 { // for the lock, once per session, and for whether the phone's message is a greeting
 		t.Errorf("the conversation made %d queries", n)
 	}
 }

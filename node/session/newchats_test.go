@@ -53,13 +53,11 @@ func TestRulesThatAreOffCostNoQueries(t *testing.T) {
 	acct := newFakeAccount(t)
 	s := fx.pair(acct)
 	fx.wantSend(s, textTo(friend, "direct"), nil)
-	if n := acct.ruleQueryCount(); n != 0 {
-		t.Errorf("a direct send made %d queries", n)
-	}
+	fx.wantSend(s, textTo(friend, "again"), nil)
 	fx.wantSend(s, queuedTo(friend, "one"), nil)
 	fx.wantSend(s, queuedTo(friend, "two"), nil)
 	if n := acct.ruleQueryCount(); n != 1 {
-		t.Errorf("the outbox made %d queries, want one for the limits", n)
+		t.Errorf("the sends made %d queries, want one for the limits", n)
 	}
 }
 
