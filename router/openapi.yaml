@@ -266,7 +266,7 @@ paths:
                   paused_outboxes: {total: 0, items: []}
                   expiring_batches: {total: 0, items: []}
                   waiting_chats: {total: 0, items: []}
-                  failed_messages: {total: 1, items: [{cliente_id: 51, label: "Shop", failed: 1, last_error_code: "NOT_ON_WHATSAPP"}]}
+                  failed_messages: {total: 1, items: [{cliente_id: 51, label: "Shop", failed: 1, last_error_code: "OUTBOX_EXPIRED"}]}
                   failing_webhooks: {total: 0, items: []}
                   missed_events: {total: 0, items: []}
                   missing_nodes: null
@@ -8337,6 +8337,12 @@ components:
         bridges_without_key:
           $ref: "#/components/schemas/AccountProblems"
           description: Accounts with a Chatwoot bridge whose API key is gone.
+        undelivered_events:
+          $ref: "#/components/schemas/AccountProblems"
+          description: Accounts with an event that a webhook for all accounts has given up on within 24 hours.
+        waiting_passkeys:
+          $ref: "#/components/schemas/AccountProblems"
+          description: Accounts whose link waits for a passkey.
         stuck_outboxes: {$ref: "#/components/schemas/AccountProblems"}
         paused_outboxes:
           $ref: "#/components/schemas/OutboxProblems"
@@ -9004,6 +9010,10 @@ components:
         event_id: {type: string, description: Present at least in the states `retrying` and `dead`. The messages of a burst share it.}
         tries: {type: integer, description: "The number of failed requests, if any are recorded."}
         reason: {type: string, description: "Why the last request failed, for this event or for one that it waits for."}
+        excluded_by:
+          type: string
+          description: The webhook's setting that skips the event, in the state `excluded`.
+          enum: [events, groups, unless_bot_paused, history, ignore, format]
     DeadLetterSubject:
       type: object
       description: What the event is about. Present if it belongs to a chat and the key has the scope `read`.
@@ -9826,6 +9836,10 @@ components:
           type: [string, "null"]
           pattern: "^[^\\x00-\\x1f\\x7f-\\x9f]{0,80}$"
           description: The name by which the page identifies the sender of the link.
+        return_url:
+          type: [string, "null"]
+          maxLength: 2048
+          description: An http or https URL, to which the page leads once the phone is linked.
     HostedLink:
       type: object
       required: [url, expires_at]
@@ -9847,6 +9861,7 @@ components:
         expected_phone_ending: {type: string, description: "The last four digits of the setting `expected_phone`, if it is set."}
         wrong_phone: {type: boolean, description: Present if the last phone that tried to link was refused for its number.}
         business_name: {type: string, description: "The `business_name` of the link, if it has one."}
+        return_url: {type: string, description: "The `return_url` of the link, if it has one."}
     PairingCodeRequest:
       type: object
       required: [phone]
@@ -12646,6 +12661,7 @@ components:
         last_gap:
           $ref: "#/components/schemas/AccountGap"
           description: Present only when the recovery of missed messages has just ended as `incomplete`.
+        phone: {type: string, description: "The account's number, in the state `READY`."}
     SessionQrPayload:
       description: A QR code for linking.
       type: object

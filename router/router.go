@@ -281,6 +281,9 @@ func (r *Router) serve(req *call.Request) call.Response {
 	if isStoreError(&resp) && errors.Is(r.cfg.Operator.Ready(), account.ErrStoreDamaged) {
 		return req.Reject(codes.StoreDamaged) // a retry can't help. Handlers often know only that the store has failed, and not why
 	}
+	if r.cfg.Emulator != "" && resp.Status == codes.NotOnWhatsApp.Status && resp.ErrorCode() == codes.NotOnWhatsApp.Name {
+		resp.AppendText("message", "On the emulator, create this phone first, with its POST /phones")
+	}
 	return resp
 }
 

@@ -88,7 +88,7 @@ func (r *Router) newHandlers() {
 	r.admin = admin.New(admin.Config{
 		Node: cfg.Node, Version: cfg.Version, OpenAPI: openAPI, Operator: cfg.Operator, Placement: cfg.Placement, Webhooks: cfg.Webhooks,
 		Keys: cfg.Keys, Chat: cfg.Chat, Phone: r.phone, MaxAuditWrites: int(l.MaxOperator), StoreTimeout: l.RequestTimeout, Log: cfg.Log,
-		KeyProblem: r.bridgeKeyProblem, Forward: r.route, Events: r.chats,
+		KeyProblem: r.bridgeKeyProblem, Forward: r.route, Events: r.chats, Exists: cfg.Operator.Known,
 		IsEmulated: cfg.Emulator != "", HasTranscriber: cfg.HasTranscriber, KeyChats: r.chatScope.Addresses,
 		Stores: func() admin.Stores {
 			s := cfg.Stores()

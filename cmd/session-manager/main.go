@@ -141,7 +141,7 @@ func run(args []string, out, errOut io.Writer) int {
 		err = checkPaths(command.Flags())
 	}
 	if err != nil {
-		fmt.Fprintln(errOut, "session-manager:", oneLine(explainMissingSubcommand(err)))
+		fmt.Fprintln(errOut, "session-manager:", oneLine(explainMissingSubcommand(err))+helpHint(err))
 		return 2
 	}
 	unknown, err := checkEnvironment(parser.Model, command.Flags(), os.Environ())
@@ -189,6 +189,21 @@ func explainMissingSubcommand(err error) error {
 		names = append(names, child.Name)
 	}
 	return fmt.Errorf("%s: expected a subcommand before the flags: %s", group.Name, strings.Join(names, ", "))
+}
+
+// helpHint points to the help of the command that got an unknown subcommand or flag. It returns "" for other errors.
+func helpHint(err error) string {
+	parse, ok := errors.AsType[*kong.ParseError](err)
+	isUnknown := strings.HasPrefix(err.Error(), "unknown flag") || strings.HasPrefix(err.Error(), "unexpected argument")
+	if !ok || !isUnknown || parse.Context == nil {
+		return ""
+	}
+
+	command := "--help"
+	for node := parse.Context.Selected(); node != nil && node.Parent != nil; node = node.Parent {
+		command = node.Name + " " + command
+	}
+	return " (see session-manager " + command + ")"
 }
 
 // reportExit prints a command's error, if any, and returns the exit code.

@@ -193,7 +193,7 @@ func TestFlagWithoutSubcommandListsSubcommands(t *testing.T) {
 		"webhooks --url URL":             "webhooks: expected a subcommand before the flags: list",
 		"keys --file keys":               "keys: expected a subcommand before the flags: make, list, revoke, app-secret",
 		"accounts lst --url URL":         `did you mean "list"?`,
-		"accounts list --url URL --nope": "unknown flag --nope",
+		"accounts list --url URL --nope": "(see session-manager accounts list --help)",
 		"--nope":                         "unknown flag --nope",
 	} {
 		if code, text := runCombined(strings.Fields(strings.ReplaceAll(line, "URL", url))...); code != 2 || !strings.Contains(text, want) {

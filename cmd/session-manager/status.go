@@ -220,9 +220,14 @@ type rollbackStatus struct {
 	Possible bool   `json:"possible"`
 	Release  string `json:"release"`
 	Kept     bool   `json:"kept"`
+	Fresh    bool   `json:"fresh"` // no earlier release has used the database
 }
 
 func (r rollbackStatus) print(out io.Writer, keptBy []string) {
+	if r.Fresh && !r.Kept {
+		return
+	}
+
 	verdict := "no longer possible (see end-rollback in the audit log)"
 	if r.Kept {
 		verdict = "possible, and kept by --keep-rollback on " + strings.Join(keptBy, ", ")

@@ -17,6 +17,7 @@ type LinkToken struct {
 	Request, Salt string
 	APIKey        string // refers to the creating API key; empty if none was required
 	Seconds       int64  // the lifetime that the caller asked for
+	ReturnURL     string // where the page leads once the phone is linked; optional
 	BusinessName  string // the page names it as the sender of the link; optional
 	Created       time.Time
 	Expires       time.Time

@@ -43,6 +43,8 @@ type Overview struct {
 	IncompleteGaps    Sample[Problem]
 	WaitingChats      Sample[Problem]
 	SuspendedAccounts Sample[Problem]
+	UndeliveredEvents Sample[Problem]
+	WaitingPasskeys   Sample[Problem]
 	FullAccounts      Sample[Problem]
 
 	OutboxesWithoutKey, BridgesWithoutKey Sample[Problem]

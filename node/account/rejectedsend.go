@@ -19,6 +19,8 @@ type RejectedSend struct {
 	// Recipient is a JID, or "" if the request has no valid one. The store keeps only a hash of it, and returns LastDigits instead.
 	Recipient  string
 	LastDigits string
+	// SendKey is the idempotency key under which the message is stored if any attempt sends it, or "". The store doesn't return it.
+	SendKey string
 
 	Route      string
 	Code       string

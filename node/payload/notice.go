@@ -3,6 +3,7 @@ package payload
 import (
 	"cmp"
 	"encoding/json"
+	"strings"
 	"time"
 
 	"go.mau.fi/whatsmeow/types"
@@ -66,7 +67,10 @@ func NewGap(g account.Gap) *Gap {
 
 // Status returns the payload of session.status. previous is the state in the previous event, "" if there was none. gap may be nil.
 func Status(now account.Snapshot, previous account.State, gap *Gap) []byte {
-	var since string
+	var since, phone string
+	if now.State == account.Ready {
+		phone = strings.TrimPrefix(now.Phone, "+")
+	}
 	if !now.OfflineSince.IsZero() {
 		since = Time(now.OfflineSince)
 	}
@@ -79,7 +83,11 @@ func Status(now account.Snapshot, previous account.State, gap *Gap) []byte {
 
 		OfflineSince string `json:"offline_since,omitempty"`
 		LastGap      *Gap   `json:"last_gap,omitempty"`
-	}{now.State, textOrNil(string(previous)), textOrNil(now.LastError.Code), textOrNil(account.Sanitize(now.LastError.Message)), since, gap})
+		Phone        string `json:"phone,omitempty"`
+	}{
+		now.State, textOrNil(string(previous)), textOrNil(now.LastError.Code), textOrNil(account.Sanitize(now.LastError.Message)),
+		since, gap, phone,
+	})
 }
 
 // QR returns the payload of session.qr.

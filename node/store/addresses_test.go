@@ -22,7 +22,7 @@ var impersonalColumns = map[string]string{
 	"gaps":              "device state",
 	"history_imports":   "state",
 	"key_holders":       "node incarnation masters",
-	"link_tokens":       "hash request salt api_key business_name",
+	"link_tokens":       "hash request salt api_key business_name return_url",
 	"message_counts":    "last_error",
 	"nodes":             "name incarnation",
 	"notes":             "incarnation node",

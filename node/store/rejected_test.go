@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/address"
@@ -98,5 +99,54 @@ func TestOverviewCountsRejectionsUntilTheyAreResolved(t *testing.T) {
 
 		s.Rejected.Accept(5, account.SendIdentity{})
 		waitFor()
+	})
+}
+
+func TestOnlyALaterSuccessResolvesARejection(t *testing.T) {
+	t.Parallel()
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := openWithHashKeys(t, url, []byte("key"))
+		storetest.Acquire(t, s, 5, 10)
+		want := func(count int64, isResolved bool) {
+			t.Helper()
+			testwait.Eventually(t, fmt.Sprint(count, " rejections, resolved: ", isResolved), func() bool {
+				list, _ := s.Rejected.List(t.Context(), 5, nil)
+				return len(list) == 1 && int64(list[0].Count) == count && list[0].ResolvedAt.IsZero() != isResolved
+			})
+		}
+
+		for count := range int64(2) {
+			time.Sleep(time.Millisecond) // times are stored in microseconds
+			s.Rejected.Reject(5, account.SendIdentity{}, account.RejectedSend{})
+			want(count+1, false)
+			s.Rejected.Accept(5, account.SendIdentity{})
+			want(count+1, true)
+		}
+	})
+}
+
+func TestRecipientsOutcomesMarkAnAccountOnlyIfMostSendsFail(t *testing.T) {
+	t.Parallel()
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := openWithHashKeys(t, url, []byte("key"))
+		storetest.Acquire(t, s, 5, 10)
+		want := func(rejections, listed int) {
+			t.Helper()
+			testwait.Eventually(t, fmt.Sprint(listed, " accounts after ", rejections, " rejections"), func() bool {
+				list, _ := s.Rejected.List(t.Context(), 5, nil)
+				got, err := s.Counters.Failures(t.Context(), nil)
+				return err == nil && len(list) == rejections && len(got) == listed
+			})
+		}
+
+		for n := 1; n <= 5; n++ {
+			sum := [32]byte{byte(n)}
+			s.Rejected.Reject(5, account.SendIdentity{Request: sum, Key: sum}, account.RejectedSend{Code: "RECIPIENT_OPTED_OUT"})
+			want(n, n/5)
+		}
+
+		storetest.Exec(t, s, fmt.Sprintf("INSERT INTO message_counts (cliente, slot, hour, sent, failed, received) VALUES (5, 0, %d, 5, 0, 0)",
+			time.Now().Unix()/3600))
+		want(5, 0)
 	})
 }

@@ -48,6 +48,9 @@ type Config struct {
 
 	// KeyChats returns all JIDs under which an account may know the chats that a key is limited to.
 	KeyChats func(ctx context.Context, c ownership.Cliente, granted []string) ([]string, error)
+
+	// Exists reports whether an account exists.
+	Exists func(context.Context, ownership.Cliente) (bool, error)
 }
 
 // Stores are the parts of the store that this package uses. All fields are nil while the node is starting.

@@ -28,6 +28,7 @@ type traceBody struct {
 	EventID     string                `json:"event_id,omitempty"`
 	Tries       int                   `json:"tries,omitempty"`
 	Reason      string                `json:"reason,omitempty"`
+	ExcludedBy  string                `json:"excluded_by,omitempty"`
 }
 
 func traceBodyOf(messageID string, t *webhook.Trace) traceBody {
@@ -35,6 +36,7 @@ func traceBodyOf(messageID string, t *webhook.Trace) traceBody {
 	b := traceBody{
 		MessageID: messageID, WebhookID: w.ID, URL: webhookBodyOf(w).URL, AllAccounts: w.Cliente == 0,
 		Active: w.Enabled && !w.Paused && !w.Suspended, State: t.State, EventID: t.EventID, Tries: t.Tries, Reason: t.Reason,
+		ExcludedBy: t.ExcludedBy,
 	}
 	if t.State == account.DeliveryWaiting && b.Reason == "" {
 		b.Reason = w.LastError

@@ -85,6 +85,8 @@ type attentionBody struct {
 	Full               *sampleBody[problemBody] `json:"full_accounts"`
 	OutboxesWithoutKey *sampleBody[problemBody] `json:"outboxes_without_key"`
 	BridgesWithoutKey  *sampleBody[problemBody] `json:"bridges_without_key"`
+	UndeliveredEvents  *sampleBody[problemBody] `json:"undelivered_events"`
+	WaitingPasskeys    *sampleBody[problemBody] `json:"waiting_passkeys"`
 }
 
 type sampleBody[T any] struct {
@@ -222,6 +224,8 @@ func overview(ctx context.Context, req *call.Request, source Overviews) (call.Re
 		Gaps: sampleOf(o.IncompleteGaps, limit, problemOf), Full: sampleOf(o.FullAccounts, limit, problemOf),
 		OutboxesWithoutKey: sampleOf(o.OutboxesWithoutKey, limit, problemOf),
 		BridgesWithoutKey:  sampleOf(o.BridgesWithoutKey, limit, problemOf),
+		UndeliveredEvents:  sampleOf(o.UndeliveredEvents, limit, problemOf),
+		WaitingPasskeys:    sampleOf(o.WaitingPasskeys, limit, problemOf),
 	}}
 	b.Accounts.States = o.States
 	for _, n := range o.States {

@@ -43,7 +43,8 @@ type webhookBody struct {
 	Chatwoot        chatwootBody  `json:"chatwoot,omitzero"`
 	S3              account.S3    `json:"s3,omitzero"` // without the secret
 	webhookHealth
-	Secret string `json:"secret,omitempty"` // only on creation and rotation
+	Secret  string `json:"secret,omitempty"` // only on creation and rotation
+	Warning string `json:"warning,omitempty"`
 }
 
 func webhookBodyOf(w *account.Webhook) webhookBody {
@@ -78,10 +79,14 @@ func (q *WebhookRequest) Create(ctx context.Context) (resp call.Response, err er
 	if err != nil {
 		return resp, err
 	}
+	if err := q.checkMisspelledAccount(ctx); err != nil {
+		return resp, err
+	}
 	from, err := parseFrom(p.From)
 	if err != nil {
 		return resp, err
 	}
+
 	w := newWebhook(q.Cliente)
 	if p.Format != nil && *p.Format == account.FormatCloud {
 		w = newCallback(q.Cliente)
@@ -98,6 +103,7 @@ func (q *WebhookRequest) Create(ctx context.Context) (resp call.Response, err er
 		return resp, err
 	}
 	b := webhookBodyOf(&w)
+	b.Warning = q.duplicateWarning(ctx, &w)
 	if w.HasSigningSecret() {
 		b.Secret = w.Secret
 	}

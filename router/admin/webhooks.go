@@ -75,6 +75,7 @@ type WebhookRequest struct {
 	log        chats.Log // nil while this node is starting
 	chat       func(text string) (address.Chat, error)
 	phone      func(context.Context, ownership.Cliente) (string, error)
+	exists     func(context.Context, ownership.Cliente) (bool, error)
 	keyProblem func(context.Context, *account.Webhook) (string, error)
 }
 
@@ -84,6 +85,7 @@ func (h *Handler) Webhook(serve func(*WebhookRequest, context.Context) (call.Res
 	return func(ctx context.Context, req *call.Request) call.Response {
 		w := &WebhookRequest{
 			Request: req, id: req.Arg("id"), log: h.cfg.Events(), chat: h.cfg.Chat, phone: h.cfg.Phone, keyProblem: h.cfg.KeyProblem,
+			exists: h.cfg.Exists,
 		}
 		if w.webhooks, w.deliveries = h.cfg.Webhooks(); w.webhooks == nil {
 			return h.reject(req, rest.ErrStarting)

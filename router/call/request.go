@@ -68,6 +68,9 @@ func (req *Request) RejectUnlessRetry(reason string) {
 	}
 }
 
+// MisspelledAccount names an argument that only nodes set. It holds the value of a header such as X-Client-Id.
+const MisspelledAccount = "misspelled_account"
+
 // ChosenType names an argument that only nodes set. It holds the type that has replaced auto in the body, or the one that was sent.
 const ChosenType = "chosen_type"
 

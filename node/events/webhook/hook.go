@@ -60,21 +60,27 @@ func (s *subject) chatHash() int64 {
 
 func (s *subject) author() address.Person { return address.PersonAt(s.From, s.LID) }
 
-// ignores reports whether the webhook's settings exclude the event.
-func (h *hook) ignores(e *account.Event) bool {
+// exclusion returns the setting that excludes an event that the webhook subscribes to, or "".
+func (h *hook) exclusion(e *account.Event) string {
 	if h.Groups != "" && isUnaddressed(e) {
-		return true
+		return "groups"
 	}
 	if len(h.Ignore) == 0 && !h.UnlessBotPaused && !bytes.Contains(e.Payload, []byte(`"history":`)) {
-		return false
+		return ""
 	}
 
-	s := subjectOf(e)
-	if h.UnlessBotPaused && s.BotPausedUntil != "" || s.History && h.skipsImported(e, &s) {
-		return true
+	switch s := subjectOf(e); {
+	case h.UnlessBotPaused && s.BotPausedUntil != "":
+		return "unless_bot_paused"
+	case s.History && h.skipsImported(e, &s):
+		return "history"
+	case s.Chat != "" && h.ignored.has(s.addresses()):
+		return "ignore"
 	}
-	return s.Chat != "" && h.ignored.has(s.addresses())
+	return ""
 }
+
+func (h *hook) ignores(e *account.Event) bool { return h.exclusion(e) != "" }
 
 // skipsImported reports whether the webhook skips an event from the phone's history. Live events would wait behind a full import, a bot
 // would answer old messages, and Chatwoot dates messages by their arrival, which is close enough only for missed ones.

@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -26,6 +27,7 @@ type TraceStore interface {
 type Trace struct {
 	To *account.Webhook
 	account.Delivery
+	ExcludedBy string // the webhook's setting that skips the event, if any
 }
 
 // The states that only a Trace has.
@@ -56,9 +58,19 @@ func (s *Service) Trace(ctx context.Context, c ownership.Cliente, withGlobal boo
 
 	traces := make([]Trace, len(ids))
 	for i, id := range ids {
-		traces[i] = Trace{webhooks[id], deliveryAt(webhooks[id], &e, cursors[c], stored)}
+		traces[i] = Trace{To: webhooks[id], Delivery: deliveryAt(webhooks[id], &e, cursors[c], stored)}
+		if traces[i].State == traceExcluded {
+			traces[i].ExcludedBy = excludedBy(webhooks[id], &e)
+		}
 	}
 	return traces, nil
+}
+
+func excludedBy(w *account.Webhook, e *account.Event) string {
+	if !w.Reads(e.Name) {
+		return "events"
+	}
+	return cmp.Or(newHook(*w, nil, 0).exclusion(e), "format")
 }
 
 // deliveryAt returns an event's stored delivery to a webhook, or derives its state. Successes aren't stored, and neither are earlier
@@ -92,7 +104,7 @@ func (s *Service) Failures(ctx context.Context, c ownership.Cliente, withGlobal 
 	failed, err := s.TraceStore.FailuresAt(ctx, c, ids, sequences)
 	traces := make([]Trace, len(failed))
 	for i, d := range failed {
-		traces[i] = Trace{webhooks[d.Webhook], d}
+		traces[i] = Trace{To: webhooks[d.Webhook], Delivery: d}
 	}
 	return traces, err
 }

@@ -40,7 +40,7 @@ func fill(t *testing.T, s *store.Store, accounts, busy int) {
 		"opt_outs (cliente, phone, other_phone, lid, source, created_at) SELECT c, n, '', n, 'api', 1 FROM " + rows,
 		`outbox_items (cliente, id, key, body_hash, state, recipient, chat, tag, phone, api_key, created_at, send_at, expires_at, deadline)
 			SELECT c, 'out_' || n, n, '', 'failed', '', n || '@lid', '', '', '', 1, 1, 1, 1 FROM ` + rows,
-		"rejected_sends SELECT c, n, '', '', n, '', '', '', '', 1, 1, 1, 0 FROM " + rows,
+		"rejected_sends SELECT c, n, '', '', n, '', '', '', '', 1, 1, 1, 0, '' FROM " + rows,
 		"whatsmeow_lid_map (lid, pn) SELECT 'l' || n, 'p' || n FROM " + rows,
 	} {
 		storetest.Exec(t, s, "INSERT INTO "+statement)

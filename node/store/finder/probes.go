@@ -9,6 +9,7 @@ import (
 	"session-manager/node/address"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
+	"session-manager/node/store/rejected"
 )
 
 // These statements return those of the accounts $1 that have the value $2. Each reads the first index entry from the account and the value
@@ -28,7 +29,7 @@ const (
 // These statements have an index that spans all accounts.
 const (
 	recipientSQL = "SELECT DISTINCT cliente + 0 FROM outbox_items WHERE chat = $1::text AND chat <> ''"
-	rejectedSQL  = "SELECT DISTINCT cliente + 0 FROM rejected_sends WHERE recipient = ANY ($1::text[]) AND resolved_at + 0 = 0"
+	rejectedSQL  = "SELECT DISTINCT cliente + 0 FROM rejected_sends r WHERE recipient = ANY ($1::text[]) AND 0 = " + rejected.ResolvedAt
 	pairedSQL    = `SELECT lid || '@lid' FROM whatsmeow_lid_map WHERE pn = ANY ($1::text[])
 		UNION ALL SELECT pn || '@s.whatsapp.net' FROM whatsmeow_lid_map WHERE lid = ANY ($2::text[])`
 )

@@ -49,9 +49,10 @@ func (s *Store) Put(ctx context.Context, t account.LinkToken) (stored account.Li
 			return err
 		}
 		stored = t
-		_, err = s.db.Exec(ctx, `INSERT INTO link_tokens (hash, cliente, request, salt, api_key, seconds, created_at, expires_at, business_name)
-			VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
-			t.Hash, c, t.Request, t.Salt, t.APIKey, t.Seconds, now, database.Micros(t.Expires), t.BusinessName)
+		_, err = s.db.Exec(ctx, `INSERT INTO link_tokens
+			(hash, cliente, request, salt, api_key, seconds, created_at, expires_at, business_name, return_url)
+			VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)`,
+			t.Hash, c, t.Request, t.Salt, t.APIKey, t.Seconds, now, database.Micros(t.Expires), t.BusinessName, t.ReturnURL)
 		return err
 	})
 	return stored, state, s.db.WrapError(err)
@@ -62,10 +63,11 @@ func (s *Store) Find(ctx context.Context, hash string) (t account.LinkToken, sta
 	// One statement reads both rows. With two, a logout in between would make a used token look valid.
 	var created, expires int64
 	var row accountRow
-	err = s.db.QueryRow(ctx, `SELECT t.cliente, t.api_key, t.business_name, t.created_at, t.expires_at, c.jid, c.desired, c.restriction
+	err = s.db.QueryRow(ctx, `SELECT t.cliente, t.api_key, t.business_name, t.return_url, t.created_at, t.expires_at,
+			c.jid, c.desired, c.restriction
 		FROM link_tokens t LEFT JOIN clientes c ON c.cliente = t.cliente WHERE t.hash = $1 AND t.expires_at > $2`,
 		hash, database.Micros(time.Now())).
-		Scan(&t.Cliente, &t.APIKey, &t.BusinessName, &created, &expires, &row.jid, &row.desired, &row.restriction)
+		Scan(&t.Cliente, &t.APIKey, &t.BusinessName, &t.ReturnURL, &created, &expires, &row.jid, &row.desired, &row.restriction)
 	if errors.Is(err, sql.ErrNoRows) || row.desired.V == account.Deleted {
 		return account.LinkToken{}, 0, false, nil
 	}
@@ -89,9 +91,9 @@ func (s *Store) Revoke(ctx context.Context, c ownership.Cliente) error {
 // earlier returns the unexpired token that an earlier attempt of t's request has stored, or sql.ErrNoRows.
 func (s *Store) earlier(ctx context.Context, t account.LinkToken) (account.LinkToken, error) {
 	var created, expires int64
-	err := s.db.QueryRow(ctx, `SELECT hash, salt, seconds, business_name, created_at, expires_at FROM link_tokens
+	err := s.db.QueryRow(ctx, `SELECT hash, salt, seconds, business_name, return_url, created_at, expires_at FROM link_tokens
 		WHERE cliente = $1 AND request = $2 AND expires_at > $3`, int64(t.Cliente), t.Request, database.Micros(t.Created)).
-		Scan(&t.Hash, &t.Salt, &t.Seconds, &t.BusinessName, &created, &expires)
+		Scan(&t.Hash, &t.Salt, &t.Seconds, &t.BusinessName, &t.ReturnURL, &created, &expires)
 	t.Created, t.Expires = database.FromMicros(created), database.FromMicros(expires)
 	return t, err
 }

@@ -1,77 +1,53 @@
 package overview
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"maps"
-	"slices"
 
 	"go.mau.fi/util/dbutil"
 
 	"session-manager/node/account"
+	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
+	"session-manager/node/store/rejected"
 )
 
-// These statements return each account's ID, label, number of failures, last hour and last error, from hour $1 on. %s filters the accounts.
-const (
-	failedAccount = "SELECT cliente, COALESCE((SELECT label FROM settings s WHERE s.cliente = m.cliente), ''), "
+// failuresSQL reads the unresolved rejections and the failed outbox items from hour $1 on. %[1]s filters the accounts. The codes $2 count
+// only if an account has at least $3 failures, and fewer messages were sent. A time has 16 digits, so MAX finds the latest code.
+const failuresSQL = `SELECT cliente, COALESCE((SELECT label FROM settings s WHERE s.cliente = f.cliente), ''), COUNT(DISTINCT id),
+		substr(MAX(failed_at || code), 17)
+	FROM (
+		SELECT cliente, retry_key AS id, code, last_at AS failed_at FROM rejected_sends r
+		WHERE last_at >= $1::bigint * 3600000000 AND code <> 'BOT_PAUSED' AND %[1]s AND 0 = ` + rejected.ResolvedAt + `
+		UNION ALL SELECT cliente, id, error_code, finished_at FROM outbox_items
+		WHERE state IN ('failed', 'expired') AND finished_at >= $1::bigint * 3600000000 AND %[1]s
+	) AS f GROUP BY cliente
+	HAVING SUM(CASE WHEN code = ANY ($2::text[]) THEN 0 ELSE 1 END) > 0 OR COUNT(DISTINCT id) >= $3::bigint
+		AND COUNT(DISTINCT id) > (SELECT COALESCE(SUM(sent), 0) FROM message_counts m WHERE m.cliente = f.cliente AND hour >= $1::bigint)
+	ORDER BY MAX(failed_at) DESC, cliente`
 
-	// countedSQL reads what the account's owners have counted. That lacks the requests that never reached a session.
-	countedSQL = failedAccount + `failures, last_hour,
-			(SELECT last_error FROM message_counts l WHERE l.cliente = m.cliente AND l.slot = m.last_hour %% 24)
-		FROM (SELECT cliente, SUM(failed)::bigint AS failures, MAX(hour) AS last_hour FROM message_counts
-			WHERE hour >= $1 AND failed > 0 AND %s GROUP BY cliente) AS m`
-
-	// listedSQL counts the unresolved rejections and the failed outbox items of the accounts that have such rejections.
-	listedSQL = failedAccount + `failures + (SELECT COUNT(*) FROM outbox_items i
-				WHERE i.cliente = m.cliente AND state IN ('failed', 'expired') AND finished_at >= $1::bigint * 3600000000),
-			latest / 3600000000, (SELECT MIN(code) FROM rejected_sends l WHERE l.cliente = m.cliente AND l.last_at = m.latest)
-		FROM (SELECT cliente, COUNT(*) AS failures, MAX(last_at) AS latest FROM rejected_sends
-			WHERE last_at >= $1::bigint * 3600000000 AND resolved_at = 0 AND code <> 'BOT_PAUSED' AND %s GROUP BY cliente) AS m`
-)
-
-type recentFailures struct {
-	account.Failures
-	lastHour int64
+// recipientOutcomes are failures that every list of customers has a few of, and that nobody can repair.
+var recipientOutcomes = []string{
+	codes.RecipientOptedOut.Name, codes.NotOnWhatsApp.Name, codes.RecipientRefused.Name, codes.InvalidRecipient.Name,
 }
 
-// Failures returns those of the given accounts, or of all for nil, that have failed messages in the hours that Hourly covers. The latest
-// failures come first. The counts and the lists overlap, and each lacks some failures, so an account gets the higher number.
+// minRecipientOutcomes keeps an account that has sent only a message or two from being listed.
+const minRecipientOutcomes = 5
+
+// Failures returns those of the given accounts, or of all for nil, whose failed messages in the hours that Hourly covers need attention.
+// The latest failures come first.
 func (c *Counters) Failures(ctx context.Context, among []ownership.Cliente) ([]account.Failures, error) {
 	last, err := c.currentHour(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	filter, args := database.AmongAccounts(among, last-account.OverviewHours+1)
-	byAccount := make(map[int64]recentFailures)
-	for _, statement := range []string{countedSQL, listedSQL} {
-		rows, err := c.db.Query(ctx, fmt.Sprintf(statement, filter), args...)
-		found, err := dbutil.NewRowIterWithError(rows, scanFailures, err).AsList()
-		if err != nil {
-			return nil, c.db.WrapError(err)
-		}
-		for _, f := range found {
-			if f.Count > byAccount[f.Cliente].Count {
-				byAccount[f.Cliente] = f
-			}
-		}
-	}
-
-	var all []account.Failures
-	for _, f := range slices.SortedFunc(maps.Values(byAccount), latestFirst) {
-		all = append(all, f.Failures)
-	}
-	return all, nil
-}
-
-func scanFailures(row dbutil.Scannable) (f recentFailures, err error) {
-	err = row.Scan(&f.Cliente, &f.Label, &f.Count, &f.lastHour, &f.LastError)
-	return f, err
-}
-
-func latestFirst(a, b recentFailures) int {
-	return cmp.Or(cmp.Compare(b.lastHour, a.lastHour), cmp.Compare(b.Count, a.Count), cmp.Compare(a.Cliente, b.Cliente))
+	filter, args := database.AmongAccounts(among, last-account.OverviewHours+1, recipientOutcomes, int64(minRecipientOutcomes))
+	rows, err := c.db.Query(ctx, fmt.Sprintf(failuresSQL, filter), args...)
+	all, err := dbutil.NewRowIterWithError(rows, func(row dbutil.Scannable) (f account.Failures, err error) {
+		err = row.Scan(&f.Cliente, &f.Label, &f.Count, &f.LastError)
+		return f, err
+	}, err).AsList()
+	return all, c.db.WrapError(err)
 }

@@ -50,6 +50,16 @@ func (p *Problems) FullAccounts(ctx context.Context, among []ownership.Cliente) 
 	return all, p.db.WrapError(err)
 }
 
+// UndeliveredEvents returns the accounts with an event that an enabled webhook for all accounts has given up on after since.
+func (p *Problems) UndeliveredEvents(ctx context.Context, among []ownership.Cliente, since time.Time) ([]account.Problem, error) {
+	filter, args := database.AmongAccounts(among, since.UnixNano())
+	rows, err := p.db.Query(ctx, `SELECT cliente, COALESCE((SELECT label FROM settings s WHERE s.cliente = d.cliente), ''), MIN(number) / 1000
+		FROM webhook_deliveries d WHERE webhook IN (SELECT id FROM webhooks w WHERE w.cliente = 0 AND active)
+		AND number > $1 AND state = 'dead' AND `+filter+` GROUP BY cliente ORDER BY cliente`, args...)
+	all, err := dbutil.NewRowIterWithError(rows, scanProblem, err).AsList()
+	return all, p.db.WrapError(err)
+}
+
 func scanProblem(row dbutil.Scannable) (found account.Problem, err error) {
 	var since int64
 	err = row.Scan(&found.Cliente, &found.Label, &since)

@@ -10,6 +10,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"sync"
+	"time"
 
 	"go.mau.fi/util/dbutil"
 
@@ -34,6 +35,7 @@ type Store struct {
 	pending  map[ownership.Cliente]map[entryKey]entry
 	size     int // the number of entries in pending
 	accepted []acceptance
+	failedAt time.Time // when the database last failed
 }
 
 // NewStore returns the rejected sends in db and starts their background writers. The caller must call Close.
@@ -81,6 +83,14 @@ func (s *Store) Hashes(jids address.Chat) []string {
 // OfRecipient selects the rows of account $1 with the Hashes $2.
 const OfRecipient = "cliente = $1::bigint AND recipient = ANY ($2::text[])"
 
+// ResolvedAt is when the message of the row r was sent after all, or 0. The record of a send and its receipts decide that too, because a
+// message with an unknown outcome may arrive without a retry. Each receipt has its own lookup, which keeps Postgres on the index.
+const ResolvedAt = `COALESCE(NULLIF(r.resolved_at, 0), (SELECT COALESCE(CASE WHEN s.done THEN s.sent_at END,
+		(SELECT happened_at FROM events e WHERE e.cliente = s.cliente AND e.identity = 'ack:' || s.message_id || ':2'),
+		(SELECT happened_at FROM events e WHERE e.cliente = s.cliente AND e.identity = 'ack:' || s.message_id || ':3'),
+		(SELECT happened_at FROM events e WHERE e.cliente = s.cliente AND e.identity = 'ack:' || s.message_id || ':4'))
+	FROM sends s WHERE s.cliente = r.cliente AND s.key = r.send_key), 0)`
+
 // Addresses returns all JIDs under which an account's callers may have named a recipient.
 func (s *Store) Addresses(ctx context.Context, c ownership.Cliente, to address.Chat) (address.Chat, error) {
 	known, err := s.contacts.Identify(ctx, c, to)
@@ -98,8 +108,8 @@ func (s *Store) List(ctx context.Context, c ownership.Cliente, to address.Chat) 
 		args = append(args, s.Hashes(to))
 	}
 
-	rows, err := s.db.Query(ctx, `SELECT last_digits, route, code, key_name, request_id, repeats, first_at, last_at, resolved_at
-		FROM rejected_sends WHERE `+where+" ORDER BY last_at + 0 DESC", args...)
+	rows, err := s.db.Query(ctx, `SELECT last_digits, route, code, key_name, request_id, repeats, first_at, last_at, `+ResolvedAt+`
+		FROM rejected_sends r WHERE `+where+" ORDER BY last_at + 0 DESC", args...)
 	list, err := dbutil.NewRowIterWithError(rows, scan, err).AsList()
 	return list, s.db.WrapError(err)
 }

@@ -20,6 +20,8 @@ const (
 	resolveDelay = 2 * time.Second
 	// settleTime is how long an accepted send is checked, because another node may not have written its rejection yet.
 	settleTime = 3 * writeDelay
+	// recoveryTime is how long after a failure of the database the nodes may still be writing its rejections.
+	recoveryTime = time.Minute
 	// maxAccepted limits the accepted sends that wait on a node, to 2 MB.
 	maxAccepted = 20_000
 )
@@ -41,6 +43,12 @@ func (s *Store) Accept(c ownership.Cliente, id account.SendIdentity) {
 	}
 }
 
+func (s *Store) noteFailure() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.failedAt = time.Now()
+}
+
 // resolve checks the accepted sends, and forgets those that have settled.
 func (s *Store) resolve() {
 	start := time.Now()
@@ -51,7 +59,9 @@ func (s *Store) resolve() {
 	}
 	isBehind := make(map[ownership.Cliente]bool)
 	for c, entries := range s.pending {
-		isBehind[c] = len(entries) > rowsPerWrite
+		for _, e := range entries {
+			isBehind[c] = isBehind[c] || start.Sub(e.FirstAt) >= settleTime
+		}
 	}
 	s.mu.Unlock()
 	if len(byAccount) == 0 {
@@ -63,7 +73,7 @@ func (s *Store) resolve() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.accepted = slices.DeleteFunc(s.accepted, func(a acceptance) bool {
-		return start.Sub(a.at) >= settleTime && !unchecked[a.cliente] && !isBehind[a.cliente]
+		return start.Sub(a.at) >= settleTime && !unchecked[a.cliente] && !isBehind[a.cliente] && start.Sub(s.failedAt) >= recoveryTime
 	})
 	if len(s.accepted) > 0 {
 		s.resolver.Schedule()

@@ -101,6 +101,7 @@ func (s *Store) write() {
 			for _, e := range list {
 				s.add(c, e)
 			}
+			s.noteFailure()
 			return // the health check reports an unavailable store
 		}
 	}
@@ -110,12 +111,14 @@ func (s *Store) write() {
 const (
 	// putSQL stores nothing for an account that doesn't exist, or if one of the recipient's addresses $13 was erased since.
 	putSQL = `INSERT INTO rejected_sends AS r
-			(cliente, request, code, retry_key, recipient, last_digits, route, key_name, request_id, repeats, first_at, last_at, resolved_at)
-		SELECT cliente, $2::text, $3::text, $4::text, $5::text, $6::text, $7::text, $8::text, $9::text, $10::bigint, $11::bigint, $12::bigint, 0
+			(cliente, request, code, retry_key, recipient, last_digits, route, key_name, request_id, repeats, first_at, last_at, resolved_at,
+				send_key)
+		SELECT cliente, $2::text, $3::text, $4::text, $5::text, $6::text, $7::text, $8::text, $9::text, $10::bigint, $11::bigint, $12::bigint, 0,
+			$14::text
 		FROM clientes WHERE cliente = $1::bigint AND desired <> 'deleted'
 			AND NOT EXISTS (SELECT 1 FROM erased_people WHERE cliente = $1::bigint AND hash = ANY ($13::text[]) AND erased_at > $12::bigint)
 		ON CONFLICT (cliente, request, code) DO UPDATE SET retry_key = excluded.retry_key, key_name = excluded.key_name,
-			request_id = excluded.request_id, repeats = r.repeats + excluded.repeats, resolved_at = 0,
+			request_id = excluded.request_id, repeats = r.repeats + excluded.repeats, resolved_at = 0, send_key = excluded.send_key,
 			first_at = CASE WHEN excluded.first_at < r.first_at THEN excluded.first_at ELSE r.first_at END,
 			last_at = CASE WHEN excluded.last_at > r.last_at THEN excluded.last_at ELSE r.last_at END`
 	// trimSQL keeps $2 rows of account $1. Resolved ones go first, and then the oldest of the most frequent code, so that one broken
@@ -153,6 +156,7 @@ func (s *Store) put(ctx context.Context, c ownership.Cliente, key []byte, e entr
 	user := address.User(e.Recipient)
 
 	_, err := s.db.Exec(ctx, putSQL, int64(c), hash(key, e.Request[:]), e.Code, hash(key, e.Key[:]), hash(key, []byte(e.Recipient)),
-		user[max(len(user)-4, 0):], e.Route, e.KeyName, e.RequestID, e.Count, database.Micros(e.FirstAt), database.Micros(e.At), marks)
+		user[max(len(user)-4, 0):], e.Route, e.KeyName, e.RequestID, e.Count, database.Micros(e.FirstAt), database.Micros(e.At), marks,
+		e.SendKey)
 	return err
 }

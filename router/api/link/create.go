@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"net/http"
+	"net/url"
 	"strings"
 	"time"
 	"unicode"
@@ -32,7 +33,8 @@ func (h *handler) create(ctx context.Context, req *call.Request) call.Response {
 	secret, now := newSeed(req.Credential, cmp.Or(req.Key, rand.Text())), time.Now()
 	t := account.LinkToken{
 		Cliente: req.Cliente, Request: secret.request(), Salt: rand.Text(), APIKey: req.Grant.Reference(), Seconds: params.Seconds,
-		BusinessName: params.BusinessName, Created: now, Expires: now.Add(time.Duration(params.Seconds) * time.Second),
+		BusinessName: params.BusinessName, ReturnURL: params.ReturnURL,
+		Created: now, Expires: now.Add(time.Duration(params.Seconds) * time.Second),
 	}
 	t.Hash = hashOf(secret.token(t.Salt))
 	if g := req.Grant; g != nil && !g.Expires.IsZero() && g.Expires.Before(t.Expires) { // a key can't grant more than it has
@@ -48,7 +50,7 @@ func (h *handler) create(ctx context.Context, req *call.Request) call.Response {
 		return req.Reject(codes.SessionStopped)
 	case state == account.LinkBanned:
 		return req.Reject(codes.SessionNotReady, "WhatsApp has banned or locked this account; call POST /session/restart to link it again")
-	case stored.Seconds != t.Seconds, stored.BusinessName != t.BusinessName:
+	case stored.Seconds != t.Seconds, stored.BusinessName != t.BusinessName, stored.ReturnURL != t.ReturnURL:
 		return req.Reject(codes.KeyReused)
 	}
 	resp := call.JSON(http.StatusCreated, struct {
@@ -63,6 +65,7 @@ func (h *handler) create(ctx context.Context, req *call.Request) call.Response {
 type createParams struct {
 	Seconds      int64  `json:"expires_in_seconds"`
 	BusinessName string `json:"business_name"`
+	ReturnURL    string `json:"return_url"`
 }
 
 // maxBusinessName is the maximum length of business_name, in characters.
@@ -84,7 +87,18 @@ func parseParams(body []byte) (createParams, error) {
 	if utf8.RuneCountInString(params.BusinessName) > maxBusinessName || strings.ContainsFunc(params.BusinessName, unicode.IsControl) {
 		return params, fmt.Errorf("business_name must be one line of at most %d characters", maxBusinessName)
 	}
+	if params.ReturnURL != "" && !isWebAddress(params.ReturnURL) {
+		return params, fmt.Errorf("return_url must be an http or https URL of at most %d bytes", maxReturnURL)
+	}
 	return params, nil
+}
+
+const maxReturnURL = 2048
+
+func isWebAddress(text string) bool {
+	u, err := url.Parse(text)
+	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Hostname() != "" && len(text) <= maxReturnURL &&
+		!strings.ContainsFunc(text, unicode.IsControl)
 }
 
 // revoke handles DELETE /session/link.

@@ -88,6 +88,7 @@ type statusBody struct {
 	CodeActive bool `json:"pairing_code_active"`
 
 	BusinessName string `json:"business_name,omitempty"`
+	ReturnURL    string `json:"return_url,omitempty"`
 
 	// PhoneEnding has only the last digits of the setting expected_phone, because the link may reach a stranger.
 	PhoneEnding string `json:"expected_phone_ending,omitempty"`
@@ -107,7 +108,7 @@ func (h *handler) status(ctx context.Context, v visit) call.Response {
 	if err != nil {
 		return unavailable(v.Request)
 	}
-	body := statusBody{State: "waiting", BusinessName: v.token.BusinessName}
+	body := statusBody{State: "waiting", BusinessName: v.token.BusinessName, ReturnURL: v.token.ReturnURL}
 	body.CodeActive = snap.Pairing.Method == account.ByPhoneCode && time.Now().Before(snap.Pairing.Expires)
 	if body.PhoneEnding, err = h.phoneEnding(ctx, v); err != nil {
 		return unavailable(v.Request)

@@ -2,6 +2,7 @@
 package rejected
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -73,12 +74,24 @@ func (r Recorder) record(req *call.Request, id account.SendIdentity, resp *call.
 	if code == codes.Forbidden.Name || !isSend {
 		return
 	}
+	sendKey := sendKeyOf(req)
 	if code == codes.KeyReused.Name { // the key is another message's, whose replay resolves nothing
 		id.Key = id.Request
+		sendKey = ""
 	}
 	store.Reject(req.Cliente, id, account.RejectedSend{
-		Recipient: recipient, Route: req.Action.Route, Code: code, KeyName: req.KeyName(), RequestID: req.RequestID,
+		Recipient: recipient, SendKey: sendKey, Route: req.Action.Route, Code: code, KeyName: req.KeyName(), RequestID: req.RequestID,
 	})
+}
+
+// sendKeyOf returns the key whose stored send proves that a request has had its whole effect, or "". The outbox has keys of its own, and
+// an album or a status consists of several messages.
+func sendKeyOf(req *call.Request) string {
+	route := req.Action.Route
+	if route == "POST /outbox" || slices.Contains(sendrules.Status.Routes, route) || bytes.Contains(req.Body, []byte(`"album"`)) {
+		return ""
+	}
+	return req.Key
 }
 
 // identify hashes a request without parsing it, because accepted sends pay for this too.

@@ -16,6 +16,9 @@ func (h *headers) readToken(ctx *fasthttp.RequestCtx) {
 
 // addCallerInfo sets the credential, the app secret and the base URL, for the actions that need them.
 func (s *Server) addCallerInfo(ctx *fasthttp.RequestCtx, req *call.Request, h *headers) {
+	if req.Cliente == 0 && req.Action.Route == "POST /webhooks" {
+		req.Set(call.MisspelledAccount, misspelledAccount(&ctx.Request.Header))
+	}
 	if req.Action.Flags&call.NeedsCredential != 0 {
 		req.Credential = string(h.presentedKey())
 	}

@@ -2,6 +2,7 @@ package edge
 
 import (
 	"bytes"
+	"regexp"
 
 	"github.com/valyala/fasthttp"
 
@@ -106,4 +107,16 @@ func isVisibleASCII(text []byte) bool {
 		}
 	}
 	return true
+}
+
+var likeHeaderCliente = regexp.MustCompile(`(?i)^(x[-_]?)?(cliente?|account)([-_]?id)?$`)
+
+// misspelledAccount returns the value of a header whose name is a near miss of X-Cliente-Id, or "".
+func misspelledAccount(header *fasthttp.RequestHeader) string {
+	for name, value := range header.All() {
+		if likeHeaderCliente.Match(name) {
+			return string(value)
+		}
+	}
+	return ""
 }

@@ -101,6 +101,12 @@ func (a *app) computeOverview(ctx context.Context, among []ownership.Cliente) (o
 	}
 	o.IncompleteGaps.Add(gaps...)
 
+	undelivered, err := a.store.Problems.UndeliveredEvents(ctx, among, o.AsOf.Add(-account.OverviewHours*time.Hour))
+	if err != nil {
+		return nil, err
+	}
+	o.UndeliveredEvents.Add(undelivered...)
+
 	full, err := a.store.Problems.FullAccounts(ctx, among)
 	if err != nil {
 		return nil, err
@@ -169,6 +175,9 @@ func addToOverview(o *account.Overview, a *api.Account, limitedUntil time.Time) 
 	o.States[a.State]++
 	if a.Activity.PhoneOffline && a.Phone != "" && !a.Stopped {
 		o.OfflinePhones.Add(account.Problem{Cliente: int64(a.Cliente), Label: a.Label, Since: a.Activity.PhoneSilentSince()})
+	}
+	if a.Pairing.Method == account.ByPasskey && a.State == account.QRRequired {
+		o.WaitingPasskeys.Add(account.Problem{Cliente: int64(a.Cliente), Label: a.Label})
 	}
 	if a.Plan.Suspended {
 		o.SuspendedAccounts.Add(account.Problem{Cliente: int64(a.Cliente), Label: a.Label, Since: a.Plan.SuspendedAt})

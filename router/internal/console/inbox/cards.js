@@ -1,6 +1,6 @@
 // The structured content of messages: places, contacts, polls, and what businesses and their customers send.
 import {request} from "../lib/api.js";
-import {formatCount, formatDateTime, formatPhone} from "../lib/format.js";
+import {formatCount, formatDateTime, formatPhone, formatPrice} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {Button, Icon} from "../lib/ui.js";
@@ -24,7 +24,7 @@ function Panel({kind, title, lines = [], children}) {
 }
 
 /** @param {Price} price */
-const priceOf = ({amount, currency = ""}) => amount !== undefined && `${formatCount(amount)} ${currency}`;
+const priceOf = ({amount, currency = ""}) => amount !== undefined && formatPrice(amount, currency);
 
 /** hostLink links to an address under its host's name, so that a title never hides where it leads. @param {string} [url] */
 function hostLink(url) {

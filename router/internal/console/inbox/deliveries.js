@@ -18,6 +18,15 @@ const states = {
   unknown: ["neutral", t("Unknown|delivery"), t("The webhook was added after this message, or its settings can't be read.")],
 };
 
+/** The explanation for each setting that skips a message. @type {Record<string, string | undefined>} */
+const exclusions = {
+  events: t("The webhook doesn't subscribe to this event."),
+  groups: t("The webhook skips group messages that don't address the account."),
+  unless_bot_paused: t("The bot was paused in this chat."),
+  history: t("The webhook skips messages from the phone's history."),
+  ignore: t("The webhook ignores this chat."),
+};
+
 /** @param {{client: import("./client.js").Client, message: import("#api").ChatMessage}} props */
 export function Deliveries({client, message}) {
   const loaded = useLoad(() => client.deliveries(message.chat, message.id), [message.id], {every: 3000});
@@ -31,7 +40,8 @@ export function Deliveries({client, message}) {
 
   /** @param {Delivery} d */
   function row(d) {
-    const [tone, label, text] = states[d.state];
+    const [tone, label, usual] = states[d.state];
+    const text = exclusions[d.excluded_by ?? ""] ?? usual;
     const isHeld = !d.active && (d.state === "waiting" || d.state === "retrying");
     return html`<li key=${d.webhook_id}>
       <div class="row">

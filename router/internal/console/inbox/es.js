@@ -2,6 +2,12 @@ export default {
   "A message wasn't sent": "No se envió un mensaje",
   "A webhook didn't accept this message": "Un webhook no aceptó este mensaje",
   "A webhook has failed, and is being retried": "Un webhook falló y se está reintentando",
+  "The bot was paused in this chat.": "El bot estaba en pausa en este chat.",
+  "The webhook doesn't subscribe to this event.": "El webhook no está suscrito a este evento.",
+  "The webhook ignores this chat.": "El webhook ignora este chat.",
+  "The webhook skips group messages that don't address the account.":
+    "El webhook omite los mensajes de grupo que no se dirigen a la cuenta.",
+  "The webhook skips messages from the phone's history.": "El webhook omite los mensajes del historial del teléfono.",
   "Unblock": "Desbloquear",
   "Unblock {name}?": "¿Desbloquear a {name}?",
   "Name": "Nombre",

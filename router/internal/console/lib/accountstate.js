@@ -10,7 +10,7 @@ import {translateReason} from "./reasons.js";
 export const kinds = {
   ready: {label: t("Connected"), tone: "good"},
   busy: {label: t("Connecting"), tone: "info"},
-  link: {label: t("Not linked"), tone: "warn"},
+  link: {label: t("Not linked"), tone: "bad"},
   trouble: {label: t("Failing|accounts"), tone: "bad"},
   stopped: {label: t("Stopped"), tone: "neutral"},
 };

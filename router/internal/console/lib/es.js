@@ -1,5 +1,6 @@
 // Spanish translations, keyed by the English text.
 export default {
+  "Events weren't delivered to your application": "Hay eventos que no llegaron a tu aplicación",
   "Linking again won't end the lock, so it is safer to wait.": "Volver a vincular no termina el bloqueo, así que es más seguro esperar.",
   "Messages failed in the last 24 hours": "Fallaron mensajes en las últimas 24 horas",
   "Messages may be missing": "Puede que falten mensajes",
@@ -56,7 +57,6 @@ export default {
   "Not started": "Sin iniciar",
   "Outside the account's sending hours": "Fuera del horario de envío de la cuenta",
   "Part of the console couldn't be downloaded.": "No se pudo descargar una parte de la consola.",
-  "Paused batches: {n}": "Lotes en pausa: {n}",
   "Reconnecting": "Reconectando",
   "Show more": "Mostrar más",
   "Someone is waiting for a person": "Alguien espera a una persona",
@@ -150,6 +150,7 @@ export default {
   "WhatsApp has banned this number temporarily. The account will reconnect automatically when the ban ends.":
     "WhatsApp bloqueó este número temporalmente. La cuenta se reconectará automáticamente cuando termine el bloqueo.",
   "WhatsApp has temporarily blocked this account from starting chats.": "WhatsApp bloqueó temporalmente los chats nuevos de esta cuenta.",
+  "WhatsApp is asking for a passkey": "WhatsApp pide una llave de acceso",
   "WhatsApp is limiting this account": "WhatsApp está limitando esta cuenta",
   "WhatsApp never confirmed the message, so it may have arrived.": "WhatsApp nunca confirmó el mensaje, así que puede haber llegado.",
   "WhatsApp no longer accepts this client version. Nodes check for a newer one every 10 minutes.":

@@ -76,6 +76,10 @@ export function formatBytes(bytes) {
   return `${number.format(Math.round(bytes / 1000 ** power * 10) / 10)} ${["B", "kB", "MB", "GB", "TB"][power]}`;
 }
 
+/** formatPrice accepts any text as the currency, because a message's sender chooses it. @param {number} amount @param {string} currency */
+export const formatPrice = (amount, currency) =>
+  /^[a-z]{3}$/i.test(currency) ? amount.toLocaleString(locale, {style: "currency", currency}) : `${formatCount(amount)} ${currency}`;
+
 /** formatPhone returns a number or a phone JID as "+5491100000051", and any other address unchanged. @param {string | null} [address] */
 export const formatPhone = address => (address ?? "").replace(/^(\d+)(@s\.whatsapp\.net)?$/, "+$1");
 

@@ -1,13 +1,12 @@
 // An account's health. A connected account can still fail to deliver events or to send, so its state alone isn't enough.
 import {stateOf} from "./accountstate.js";
-import {waitOf} from "./causes.js";
 import {formatCount} from "./format.js";
 import {t} from "./i18n.js";
 
 /** @typedef {import("#api").Account & Partial<import("#api").AccountDetails>} Account */
 /**
- * @typedef {{text: string, tab: string, query?: string}} Problem A problem, and the account's tab that has its details. The text is empty
- *   if the account's status says it already.
+ * @typedef {{text: string, tab: string, query?: string, isDown?: boolean}} Problem A problem, and the account's tab that has its details.
+ *   The text is empty if the account's status says it already.
  */
 /** @typedef {Partial<import("#api").Attention>} Attention */
 
@@ -28,19 +27,17 @@ const descriptions = {
   failing_webhooks: items => failingWebhooks(items.length),
   missed_events: () => ({tab: "webhooks", text: t("A webhook has missed events")}),
   stuck_outboxes: () => ({tab: "outbox", text: t("The outbox is stuck")}),
-  paused_outboxes(items) {
-    const n = items.filter(p => p.tag).length;
-    const waits = items.filter(p => !p.tag).map(p => ({tab: "outbox", text: waitOf(p.waiting_for)?.text ?? ""}));
-    return n ? [...waits, {tab: "batches", text: t("Paused batches: {n}", {n: formatCount(n)})}] : waits;
-  },
+  paused_outboxes: () => [], // a planned wait needs nobody, unless it lets a batch expire
+  undelivered_events: () => ({tab: "", text: t("Events weren't delivered to your application")}),
+  waiting_passkeys: () => ({tab: "connection", text: t("WhatsApp is asking for a passkey")}),
+  offline_accounts: () => ({tab: "connection", text: "", isDown: true}),
   expiring_batches: items => ({tab: "batches", text: t("Batches about to expire: {n}", {n: formatCount(items.length)})}),
   failed_messages: () => ({tab: "outbox", query: "?state=failed,expired", text: t("Messages failed in the last 24 hours")}),
   waiting_chats: () => ({tab: "inbox", query: "?needs_person=true", text: t("Someone is waiting for a person")}),
 };
 
 /**
- * problemFinder returns a function that lists an account's problems. An account has problems exactly if the overview names it, under
- * any kind.
+ * problemFinder returns a function that lists an account's problems. These are the overview's entries on which someone must act.
  * @param {Attention} [attention]
  * @returns {(account: Account) => Problem[]}
  */
@@ -70,6 +67,7 @@ export function healthOf(a, problems) {
     const label = state.kind === "ready" ? t("Suspended") : `${t("Suspended")} · ${state.label}`;
     return {...state, tone: /** @type {const} */ ("bad"), label};
   }
+  if (state.kind !== "ready" && problems.some(p => p.isDown)) return {...state, tone: /** @type {const} */ ("bad")};
   if (state.kind !== "ready" || !problems.length) return state;
   return {...state, tone: /** @type {const} */ ("warn"), label: t("Connected, with problems")};
 }

@@ -1,5 +1,6 @@
 // Brazilian Portuguese translations, keyed by the English text.
 export default {
+  "Events weren't delivered to your application": "Há eventos que não chegaram ao seu aplicativo",
   "Linking again won't end the lock, so it is safer to wait.": "Vincular de novo não encerra o bloqueio, então é mais seguro esperar.",
   "Messages failed in the last 24 hours": "Houve mensagens com falha nas últimas 24 horas",
   "Messages may be missing": "Podem faltar mensagens",
@@ -56,7 +57,6 @@ export default {
   "Not started": "Não iniciada",
   "Outside the account's sending hours": "Fora do horário de envio da conta",
   "Part of the console couldn't be downloaded.": "Não foi possível baixar parte do console.",
-  "Paused batches: {n}": "Lotes pausados: {n}",
   "Reconnecting": "Reconectando",
   "Show more": "Mostrar mais",
   "Someone is waiting for a person": "Alguém aguarda um atendente",
@@ -151,6 +151,7 @@ export default {
     "O WhatsApp baniu este número temporariamente. A conta vai se reconectar automaticamente quando o banimento terminar.",
   "WhatsApp has temporarily blocked this account from starting chats.":
     "O WhatsApp impediu temporariamente esta conta de iniciar conversas.",
+  "WhatsApp is asking for a passkey": "O WhatsApp está pedindo uma chave de acesso",
   "WhatsApp is limiting this account": "O WhatsApp está limitando esta conta",
   "WhatsApp never confirmed the message, so it may have arrived.": "O WhatsApp não confirmou a mensagem, mas ela pode ter chegado.",
   "WhatsApp no longer accepts this client version. Nodes check for a newer one every 10 minutes.":

@@ -18,6 +18,7 @@ const supported = tags => /** @type {State["language"]} */ (tags.map(tag => tag.
 const state = {
   language: supported(navigator.languages),
   sender: "",
+  returnURL: "",
   ending: "",
   screen: token ? "loading" : "incomplete",
   method: matchMedia("(pointer: coarse) and (max-width: 600px)").matches ? "code" : "qr", // a phone can't scan its own screen
@@ -46,7 +47,8 @@ function update(change) {
   render(state);
   hasStarted ||= state.screen === "linking";
   try {
-    if (hasStarted) sessionStorage.setItem(storageKey, JSON.stringify({language: state.language, method: state.method, code: state.code}));
+    const {language, method, code, returnURL} = state;
+    if (hasStarted) sessionStorage.setItem(storageKey, JSON.stringify({language, method, code, returnURL}));
   } catch {
     // See storageKey.
   }
@@ -82,6 +84,9 @@ const isFinished = () => ["linked", "used", "expired", "incomplete"].includes(st
 function finish(code) {
   if (code === "LINK_USED") update({screen: hasStarted ? "linked" : "used", qr: null, code: null});
   if (code === "LINK_EXPIRED") update({screen: "expired", qr: null, code: null});
+
+  const readingTime = 4000;
+  if (state.screen === "linked" && state.returnURL) setTimeout(() => location.replace(state.returnURL), readingTime);
 }
 
 async function poll() {
@@ -95,6 +100,7 @@ async function poll() {
   update({
     screen: status.state === "passkey" || status.state === "blocked" ? status.state : "linking",
     sender: status.business_name ?? "", ending: status.expected_phone_ending ?? "", qr: status.qr ?? null,
+    returnURL: status.return_url ?? state.returnURL,
     trouble: Date.now() - lastProgress > slowAfter ? "slow" : status.wrong_phone ? "wrongPhone" : null,
   });
 }

@@ -7,6 +7,7 @@ import {texts} from "./texts.js";
  * @typedef {object} State
  * @property {import("./texts.js").Language} language
  * @property {string} sender The name of the business that sent the link, or "".
+ * @property {string} returnURL Where the page leads once the phone is linked, or "".
  * @property {string} ending The last digits of the only number that can be linked, or "".
  * @property {"linking" | keyof typeof icons} screen
  * @property {"qr" | "code"} method
@@ -75,6 +76,7 @@ export function render(state) {
     element("notice-icon").setAttribute("d", icons[screen]);
     setText("notice-title", t[`${screen}Title`]);
     setText("notice-text", screen === "loading" && state.trouble ? t[state.trouble] : t[`${screen}Text`]);
+    if (screen === "linked" && state.returnURL) setText("notice-text", t.returningText);
     if (isNew) element("notice-title").focus(); // so that screen readers announce it
     return;
   }

@@ -109,6 +109,9 @@ function groupsOf(a, cluster) {
       ...ofAccounts(a.unlinked_accounts, "connection", account => [t("{account} was unlinked", {account})])},
     {icon: "phone", tone: "bad", action: t("View account"),
       ...ofAccounts(a.offline_accounts, "connection", account => [t("{account} is offline", {account})])},
+    {icon: "phone", tone: "warn", action: t("View account"),
+      ...ofAccounts(a.waiting_passkeys ?? {total: 0, items: []}, "connection", account =>
+        [t("{account} needs a passkey to be linked", {account}), t("Contact the phone's owner, and complete the steps together.")])},
     {icon: "user", tone: "warn", action: t("View chats"), ...ofWaitingChats(a.waiting_chats)},
     {icon: "phone", tone: "warn", action: t("View account"),
       ...ofAccounts(a.offline_phones ?? {total: 0, items: []}, "connection", account =>
@@ -136,8 +139,9 @@ function groupsOf(a, cluster) {
       [t("The outbox of {account} is stuck", {account}), t("Messages waiting: {n}", {n: formatCount(p.waiting ?? 0)})])},
     {icon: "clock", tone: "warn", action: t("View batches"),
       ...ofOutboxes(a.expiring_batches, names => t("The batch “{tag}” of {account} is about to expire", names))},
-    {icon: "pause", tone: "warn", action: t("View messages"), ...ofOutboxes(a.paused_outboxes, names =>
-      names.tag ? t("The batch “{tag}” of {account} is waiting", names) : t("The outbox of {account} is waiting", names))},
+    {icon: "webhook", tone: "warn", action: t("View chats"),
+      ...ofAccounts(a.undelivered_events ?? {total: 0, items: []}, "inbox", account =>
+        [t("Events of {account} weren't delivered", {account}), t("The service's operator can resend them.")])},
     {icon: "alert", tone: "warn", action: t("View causes"), ...ofFailures(a.failed_messages)},
   ];
 }

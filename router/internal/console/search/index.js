@@ -5,6 +5,7 @@ import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
 import {href} from "../lib/route.js";
 import {Async, Badge, Empty, Notice, PageHeader, Table} from "../lib/ui.js";
+import {Accounts, useAccounts} from "./accounts.js";
 
 /** @typedef {import("#api").Finding} Finding */
 
@@ -34,17 +35,21 @@ const columns = [
 export default function Search({me, query}) {
   const q = query.get("q")?.trim();
   const found = useGet(q ? "search" : null, {query: {q, limit: 100}});
+  const {named, disconnected} = useAccounts(me, q ?? "");
   useWindowEvent("searchagain", found.reload);
 
   return html`
     <${PageHeader} title=${t("Search results")} description=${html`<span class="break">${q}</span>`} />
     <div class="stack" id="findings"><${Async} of=${found}>${(/** @type {import("#api").FindingList | null} */ page) => html`
+      <${Accounts} title=${t("Accounts")} accounts=${named} />
       ${page?.results.length ? html`<${Table} label=${t("Search results")} columns=${columns} rows=${page.results} rowKey=${linkOf} />`
-        : html`<${Empty} icon="search" title=${t("No results")}>
+        : named.length === 0 && html`<${Empty} icon="search" title=${t("No results")}>
           ${t("Enter a whole phone number or message ID. A number from another country than the account's needs its country code.")}
           ${" "}${t("To find a name or words, search in an account's inbox.")}
           ${" "}${me.accounts.length > 1 && t("Suspended accounts aren't searched.")}
-        <//>`}
+        <//>
+        <${Accounts} title=${t("Disconnected accounts")} accounts=${disconnected}
+          description=${t("Messages to these accounts appear only once they are connected.")} />`}
       ${page?.has_more && html`<${Notice}>${t("More accounts match. Open an account to search in its inbox.")}<//>`}`}
     <//></div>`;
 }

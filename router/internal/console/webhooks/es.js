@@ -12,6 +12,8 @@ export default {
   "An administrator finds it in Chatwoot under Profile settings.":
     "Un administrador lo encuentra en Chatwoot, en los ajustes de su perfil.",
   "An event is listed here after its last attempt has failed.": "Un evento aparece aquí cuando falla su último intento.",
+  "Another webhook has this URL, which now gets events twice. Delete one of them.":
+    "Otro webhook tiene esta URL, que ahora recibe los eventos dos veces. Elimina uno de los dos.",
   "Attempt {n}": "Intento {n}",
   "Attempts": "Intentos",
   "Bucket URL": "URL del bucket",

@@ -6,9 +6,9 @@ import {Dialog, Field, Form} from "../lib/ui.js";
 import {BotOptions, readBotOptions} from "./bot.js";
 import {EventPicker} from "./events.js";
 
-/** The API's defaults for a new webhook. */
+/** The API's defaults for a new webhook, except for the events: with all of them, a bot would answer its own messages. */
 const defaults = {
-  url: "", events: ["*"], format: "event", signature: "standard", headers: {}, metadata: {}, ignore: [], timeout_seconds: 0,
+  url: "", events: ["message"], format: "event", signature: "standard", headers: {}, metadata: {}, ignore: [], timeout_seconds: 0,
   max_attempts: 0,
 };
 
@@ -50,7 +50,7 @@ export function WebhookForm({cliente, webhook, onSave, onClose}) {
     const body = Object.fromEntries(fields.map(([name, parse]) => [name, parse(String(data.get(name)))]));
     if (body.ignore) body.ignore = await fullNumbers(cliente, linesOf(String(data.get("ignore"))));
     Object.assign(body, readBotOptions(data, changed));
-    return onSave(events === w.events ? body : {...body, events});
+    return onSave(events === webhook?.events ? body : {...body, events});
   }
 
   /** @param {{target: HTMLInputElement}} e */

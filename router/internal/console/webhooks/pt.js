@@ -12,6 +12,8 @@ export default {
   "Address of a page in Chatwoot": "Endereço de uma página do Chatwoot",
   "An administrator finds it in Chatwoot under Profile settings.": "Um administrador o encontra no Chatwoot, em Configurações do perfil.",
   "An event is listed here after its last attempt has failed.": "Um evento aparece aqui depois que a última tentativa falha.",
+  "Another webhook has this URL, which now gets events twice. Delete one of them.":
+    "Outro webhook tem esta URL, que agora recebe os eventos duas vezes. Exclua um deles.",
   "Attempt {n}": "Tentativa {n}",
   "Attempts": "Tentativas",
   "Bucket URL": "URL do bucket",
