@@ -109,3 +109,35 @@ func TestLinkingPageLeadsToItsReturnURL(t *testing.T) {
 	b.open("#/search?q=" + shop)
 	b.waitText("findings", "Connected")
 }
+
+// wantNoFailedMessages checks that neither the day's rejections nor an unknown number mark the account.
+func (d *workingDay) wantNoFailedMessages() {
+	d.set(settings{"new_chats_per_day": nil})
+	d.wantError("POST", "/send", textTo("5491199999999", "hello"), http.StatusNotFound, "NOT_ON_WHATSAPP")
+	d.t.Log(d.respond("GET", "/rejected-sends", nil))
+	d.waitBody(d.c, "/overview", noFailedMessages)
+}
+
+func TestHealthyAccountShowsNoProblem(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	f := startCluster(t, 1, cluster.Options{Nodes: 2}).withOutbox()
+	f.node = f.nonOwner(f.c)
+	eva := f.addPhone("Eva")
+	f.call("PUT", "/opt-outs/"+eva, nil, http.StatusOK, nil)
+	f.wantError("POST", "/send", textTo(eva, "offer"), http.StatusForbidden, "RECIPIENT_OPTED_OUT")
+	f.waitItem(f.enqueue(textTo("5491199999999", "offer")).ID, "failed")
+	f.closeHours()
+	f.enqueue(textTo(f.ana, "tomorrow"))
+	f.failOver()
+	f.waitBody(f.c, "/overview", `"paused_outboxes":{"total":1`, noFailedMessages)
+
+	b := f.browse(f.node, "/#/accounts")
+	b.waitText("main", "Connected")
+	problems, err := chromedp.Run(b.ctx, chromedp.Evaluate[string](`import("/console/lib/health.js").then(async ({problemFinder}) =>
+		JSON.stringify(problemFinder((await (await fetch("/overview")).json()).attention)({cliente_id: `+f.c.String()+`})))`,
+		chromedp.EvalAwaitPromise))
+	if problems != "[]" {
+		t.Errorf("got the problems %s, %v", problems, err)
+	}
+}

@@ -81,6 +81,7 @@ func TestWorkingDay(t *testing.T) {
 			d := startWorkingDay(t, []string{cluster.SQLite, cluster.Postgres}[seed%2])
 			d.run(rand.New(rand.NewPCG(seed, seed)))
 			d.wantNoNodeImpaired()
+			d.wantNoFailedMessages()
 			d.wantLogWithoutPrivateData()
 		})
 	}

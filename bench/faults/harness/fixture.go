@@ -41,8 +41,9 @@ type Fixture struct {
 
 	MediaDisks map[string]string // mount points by node name; see Scenario.MediaMB
 
-	outage outage
-	undo   []func(context.Context) error // see OnRepair
+	outage  outage
+	retried sync.Map                      // the account of each rejected request whose message has arrived, by request ID
+	undo    []func(context.Context) error // see OnRepair
 
 	mu       sync.Mutex // guards the fields below
 	errs     []error    // errors of the harness itself

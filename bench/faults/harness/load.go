@@ -25,7 +25,7 @@ const (
 func (fx *Fixture) LoadConfig(perSecond int) workload.Config {
 	c := workload.Config{
 		Accounts: fx.Accounts, Client: fx.Balancer.Client, Phones: fx.Emulator, Timeout: SendTimeout, Retry: workload.RetryAfter(RetryDelay),
-		OutgoingEvery: workload.Every(perSecond), IncomingEvery: 5 * workload.Every(perSecond), Observe: fx.Observe,
+		OutgoingEvery: workload.Every(perSecond), IncomingEvery: 5 * workload.Every(perSecond), Observe: fx.Observe, OnSent: fx.noteRetries,
 	}
 	c.Outgoing = func(account ownership.Cliente, n int) workload.Message {
 		return workload.Message{Phone: FriendOf(account), Text: fmt.Sprintf("%s-%d", account, n)}

@@ -25,6 +25,7 @@ func (fx *Fixture) Run(ctx context.Context, s Scenario, r *Result) error {
 		return fmt.Errorf("repair: %w", err)
 	}
 	err = fx.awaitStatus(ctx, r, "status passed again", statusTimeout, func(s status) bool { return s.passed == len(fx.Nodes()) })
+	r.RequireNone("delivered messages that are listed as rejected", fx.wronglyRejected(ctx))
 
 	if s.EvictsNoOne {
 		var evictions []string

@@ -19,6 +19,7 @@ type APIError struct {
 	Message string
 	State   string // session state, if the response includes it
 
+	RequestID  string
 	RetryAfter time.Duration // 0 if the response has no Retry-After header
 }
 
@@ -59,7 +60,7 @@ func isDialError(err error) bool {
 // newAPIError decodes any of the API's error formats.
 func newAPIError(r request, status int, header http.Header, raw []byte) *APIError {
 	seconds, _ := strconv.Atoi(header.Get("Retry-After"))
-	e := &APIError{Call: r.method + " " + r.path, Status: status, RetryAfter: time.Duration(seconds) * time.Second}
+	e := &APIError{RequestID: header.Get("X-Request-Id"), Call: r.method + " " + r.path, Status: status, RetryAfter: time.Duration(seconds) * time.Second}
 	var body struct {
 		Error         any    `json:"error"`
 		Code, Message string `json:",omitempty"`

@@ -53,6 +53,8 @@ type Config struct {
 
 	// Observe, if set, is called after each attempt to send, possibly concurrently.
 	Observe func(start time.Time, err error)
+	// OnSent, if set, is called with each message that was accepted, possibly concurrently.
+	OnSent func(Message)
 }
 
 // RetryPolicy decides whether a failed send is retried, and after which delay.
@@ -196,6 +198,9 @@ func (l *Load) Send(ctx context.Context, m Message) Message {
 		if err == nil {
 			if m.ID, m.Accepted = sent.MessageID, time.Now(); m.ID == "" {
 				m.Err = fmt.Errorf("sending %q: 200 without a message_id", m.Text)
+			}
+			if l.config.OnSent != nil {
+				l.config.OnSent(m)
 			}
 			return m
 		}

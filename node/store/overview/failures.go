@@ -27,9 +27,9 @@ const failuresSQL = `SELECT cliente, COALESCE((SELECT label FROM settings s WHER
 		AND COUNT(DISTINCT id) > (SELECT COALESCE(SUM(sent), 0) FROM message_counts m WHERE m.cliente = f.cliente AND hour >= $1::bigint)
 	ORDER BY MAX(failed_at) DESC, cliente`
 
-// recipientOutcomes are failures that every list of customers has a few of, and that nobody can repair.
+// recipientOutcomes are failures that every list of customers has a few of, and that nobody needs to repair.
 var recipientOutcomes = []string{
-	codes.RecipientOptedOut.Name, codes.NotOnWhatsApp.Name, codes.RecipientRefused.Name, codes.InvalidRecipient.Name,
+	codes.RecipientOptedOut.Name, codes.NotOnWhatsApp.Name, codes.RecipientRefused.Name, codes.InvalidRecipient.Name, codes.NewChatLimit.Name,
 }
 
 // minRecipientOutcomes keeps an account that has sent only a message or two from being listed.
