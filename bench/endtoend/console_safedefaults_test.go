@@ -56,7 +56,8 @@ const correctionProperty = `import("/console/newbatch/compare.js").then(({compar
 
 func TestCorrectionsDefaultsLeaveEachRowItsFinalReminder(t *testing.T) {
 	_, b := openNewBatch(t)
-	if violation, err := chromedp.Run(b.ctx, chromedp.Evaluate[string](correctionProperty, chromedp.EvalAwaitPromise)); violation != "" || err != nil {
+	violation, err := chromedp.Run(b.ctx, chromedp.Evaluate[string](correctionProperty, chromedp.EvalAwaitPromise))
+	if violation != "" || err != nil {
 		t.Error(violation, err)
 	}
 }

@@ -2,7 +2,7 @@ package endtoend_test
 
 import (
 	"cmp"
-	"encoding/json"
+	"errors"
 	"fmt"
 	"net/url"
 	"os"
@@ -41,10 +41,11 @@ var numberRoutes = map[string]string{
 	"[numbers":       "POST /contacts/check, POST /opt-outs",
 	"[participants":  "POST /groups, POST /groups/{id}/participants, POST /groups/{id}/requests",
 	"[ignore":        "POST /webhooks, PATCH /webhooks/{id}",
+	"[to":            "POST /stories",
 	"[chats":         "POST /keys",
 }
 
-// otherNumberRoutes are the routes that treat an ambiguous number differently, or whose fields aren't numbers.
+// otherNumberRoutes are the routes that treat an ambiguous number differently.
 var otherNumberRoutes = map[string]string{
 	"POST /{id}/messages":     "takes the national reading",
 	"POST /outbox/check":      "gives a verdict",
@@ -66,7 +67,9 @@ func (f *outboxFixture) requestWith(route, place, number string) string {
 	method, path, _ := strings.Cut(route, " ")
 	path = strings.NewReplacer("{chat}", url.PathEscape(number), "{number}", url.PathEscape(number), "{id}", "3EB0AA").Replace(path)
 
-	body := map[string]object{"/send": {"message": "a"}, "/outbox": {"message": "a"}, "/keys": {"clientes": f.c.String()}}[path]
+	body := map[string]object{
+		"/send": {"message": "a"}, "/outbox": {"message": "a"}, "/stories": {"message": "a"}, "/keys": {"clientes": f.c.String()},
+	}[path]
 	if body == nil {
 		body = object{}
 	}
@@ -83,19 +86,18 @@ func (f *outboxFixture) requestWith(route, place, number string) string {
 	return f.respond(method, path, body)
 }
 
-// respond returns the body of a response with any status.
-func (f *outboxFixture) respond(method, path string, body object) string {
-	var text []byte
-	if body != nil {
-		text, _ = json.Marshal(body)
+// respond returns the body of a response with any status. It skips the OpenAPI document, which describes only the usual spellings.
+func (f *outboxFixture) respond(method, path string, body any) string {
+	response, err := f.node.Client().Do(waitCtx(f.t), method, path, f.c, body)
+	if rejection, ok := errors.AsType[*cluster.APIError](err); ok {
+		return rejection.Message
 	}
-	_, response, err := f.doBody(f.node, method, path, f.c, string(text))
 	f.must(err)
 	return response
 }
 
 func TestOneSpellingMeansOnePerson(t *testing.T) {
-	testbin.Full(t)
+	testbin.Slow(t)
 	t.Parallel()
 	f := startClusterWith(t, 0, oneNode(cluster.SQLite), "")
 
@@ -111,7 +113,7 @@ func TestOneSpellingMeansOnePerson(t *testing.T) {
 		f.must(err)
 
 		cloudText := object{"messaging_product": "whatsapp", "to": spelling, "text": object{"body": "hello"}}
-		a.wantIn("POST", fmt.Sprintf("/v22.0/%s/messages", a.c), cloudText, 200, `"wa_id":"`+national)
+		a.wantIn("POST", "/N/messages", cloudText, 200, `"wa_id":"`+national)
 		a.wantIn("POST", "/send", textTo(spelling, "hello", object{"default_country": code}), 200, "message_id")
 
 		for place, routes := range numberRoutes {
@@ -144,7 +146,8 @@ func TestEveryRouteThatTakesANumberIsListed(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	takesNumber := regexp.MustCompile(`[\[ ](name:)?(to|chats?|numbers?|\w*phones?|participants|recipients?|mentions|ignore)(:map| (required|schema):)`)
+	const names = `to|chats?|numbers?|\w*phones?|participants|recipients?|mentions|ignore`
+	takesNumber := regexp.MustCompile(`[\[ ](name:)?(` + names + `)(:map| (required|schema):)`)
 	for path, item := range spec["paths"].(map[string]any) {
 		item := item.(map[string]any)
 		for method, operation := range item {
@@ -218,7 +221,7 @@ func TestConsoleReadsNumbersInTheAccountsCountry(t *testing.T) {
 	_, err := a.Emulator.AddPhone(waitCtx(t), patient, "Patient")
 	a.must(err)
 
-	b := a.browseInbox(a.c, "")
+	b := a.browse(a.node, "/#/accounts/"+a.c.String()+"/inbox")
 	b.run(chromedp.Click("#new-chat"), chromedp.SendKeys("#to", "51 96123-4567"))
 	b.waitText("inbox", "Understood as +"+patient)
 	b.run(chromedp.SendKeys("#to", kb.Enter), chromedp.SendKeys("#reply", "now"+kb.Enter))

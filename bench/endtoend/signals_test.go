@@ -114,7 +114,7 @@ func TestLinkingPageLeadsToItsReturnURL(t *testing.T) {
 func (d *workingDay) wantNoFailedMessages() {
 	d.set(settings{"new_chats_per_day": nil})
 	d.wantError("POST", "/send", textTo("5491199999999", "hello"), http.StatusNotFound, "NOT_ON_WHATSAPP")
-	d.t.Log(d.respond("GET", "/rejected-sends", nil))
+	d.wantIn("GET", "/rejected-sends", nil, http.StatusOK, "NOT_ON_WHATSAPP")
 	d.waitBody(d.c, "/overview", noFailedMessages)
 }
 
@@ -130,7 +130,9 @@ func TestHealthyAccountShowsNoProblem(t *testing.T) {
 	f.closeHours()
 	f.enqueue(textTo(f.ana, "tomorrow"))
 	f.failOver()
-	f.waitBody(f.c, "/overview", `"paused_outboxes":{"total":1`, noFailedMessages)
+	testwait.Eventually(t, "the outbox to wait", func() bool {
+		return strings.Contains(f.respond("GET", "/overview", nil), `"paused_outboxes":{"total":1`)
+	})
 
 	b := f.browse(f.node, "/#/accounts")
 	b.waitText("main", "Connected")

@@ -60,7 +60,8 @@ func isDialError(err error) bool {
 // newAPIError decodes any of the API's error formats.
 func newAPIError(r request, status int, header http.Header, raw []byte) *APIError {
 	seconds, _ := strconv.Atoi(header.Get("Retry-After"))
-	e := &APIError{RequestID: header.Get("X-Request-Id"), Call: r.method + " " + r.path, Status: status, RetryAfter: time.Duration(seconds) * time.Second}
+	e := &APIError{Call: r.method + " " + r.path, Status: status, RetryAfter: time.Duration(seconds) * time.Second}
+	e.RequestID = header.Get("X-Request-Id")
 	var body struct {
 		Error         any    `json:"error"`
 		Code, Message string `json:",omitempty"`

@@ -58,7 +58,8 @@ export default function OptOuts({me, cliente}) {
       <${Table} label=${t("Opt-outs")} columns=${columns} rows=${entries} rowKey=${keyOf} />
       ${!number && html`<${LoadMore} of=${pages} />`}` : html`
       <${Empty} icon="ban" title=${number ? t("This number isn't on the list") : t("No one has opted out")}>
-        ${number ? t("A number from another country needs + and its country code.") : t("People on this list get no messages from this account.")}
+        ${number ? t("A number from another country needs + and its country code.")
+          : t("People on this list get no messages from this account.")}
       <//>`}
     <//></div>
     ${isPasting && html`<${PasteDialog} cliente=${cliente} onAdded=${reload} onClose=${() => setPasting(false)} />`}`;

@@ -66,7 +66,8 @@ export default function Webhooks({me, cliente}) {
       close();
       toast(t("Webhook saved."));
     }
-    setDialog(html`<${w.chatwoot ? ChatwootForm : w.s3 ? BucketForm : WebhookForm} webhook=${w} cliente=${cliente} onSave=${save} onClose=${close} />`);
+    setDialog(html`<${w.chatwoot ? ChatwootForm : w.s3 ? BucketForm : WebhookForm} webhook=${w}
+      cliente=${cliente} onSave=${save} onClose=${close} />`);
   }
 
   /** @param {Webhook} w */
