@@ -104,7 +104,7 @@ func TestOneSpellingMeansOnePerson(t *testing.T) {
 	// Each spelling is also a valid number in another country.
 	for code, spelling := range map[string]string{
 		"55": "(51) 96123-4567", "52": "(474) 123 4567", "1": "(479) 234-5678", "57": "(322) 2345678", "54": "(362) 423-4567",
-		"49": "(151) 23456789", "90": "(535) 123 45 67",
+		"49": "(1512) 3456789", "90": "(535) 123 45 67",
 	} {
 		digits := phonenumber.Normalize(spelling)
 		national := code + digits
@@ -203,6 +203,12 @@ func TestNumberWithoutItsCountryCodeIsPointedOut(t *testing.T) {
 	a.wantIn("POST", "/webhooks", object{"url": "http://hook.invalid", "ignore": []string{bare}}, 201, advice)
 	a.wantIn("POST", "/keys", object{"name": "a", "clientes": a.c.String(), "scopes": "read", "chats": []string{bare}}, 201, advice)
 	a.call("DELETE", "/contacts/"+bare+"/data", nil, 204, nil) // there is something to erase now
+
+	a.call("DELETE", "/contacts/51961230002/data", nil, 204, nil) // neither reading has data
+	for _, digits := range []string{bare, "51961230002"} {
+		a.enqueue(textTo("55"+digits, "hello", nextWeek()))
+		a.wantIn("DELETE", "/contacts/"+digits+"/data", nil, 400, "write +55"+digits)
+	}
 
 	_, err := a.Emulator.AddPhone(waitCtx(t), "51961230001", "Peruvian")
 	a.must(err)

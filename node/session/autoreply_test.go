@@ -35,13 +35,14 @@ func TestOnlyThePhoneGreets(t *testing.T) {
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
 	s := fx.pair(acct)
-	opened := time.Now().Add(-10 * time.Minute)
+	opened := time.Now().Add(-24 * time.Hour)
 
 	for i, c := range []struct {
 		device uint16
 		delay  time.Duration
 		want   bool
 	}{{0, time.Minute, false}, {0, 0, true}, {0, 0, true}, {0, 0, true}, {0, time.Minute, true}, {7, 0, false}} {
+		opened = opened.Add(2 * time.Hour) // the fake store doesn't tell chats apart
 		chat := types.NewJID(fx.stranger(i), types.DefaultUserServer)
 		write := func(id string, from types.JID, at time.Time, text string) {
 			source := types.MessageSource{Chat: chat, Sender: from, IsFromMe: from != chat}

@@ -59,18 +59,32 @@ func (n *numberCheck) rejection(ctx context.Context) (string, error) {
 		if r.IsAmbiguous() {
 			return r.Ambiguity().Error(), nil
 		}
-		if !isAboutData || numberplan.IsValid(r.Written) {
+		if !isAboutData {
 			continue
 		}
-
-		ctx, cancel := context.WithDeadline(ctx, n.req.Deadline)
-		found, err := n.HasData(ctx, n.req.Cliente, address.Of(address.Phone(r.Written)).WithForms())
-		cancel()
-		if !found {
-			return "Nothing is stored about this person. " + r.Advice(), err
+		if misses, err := n.missesPerson(ctx, r); misses || err != nil {
+			return "This would miss the person's data. " + r.Advice(), err
 		}
 	}
 	return "", err
+}
+
+// missesPerson reports whether a request about a person's data probably means the national reading. A number that isn't valid may have
+// data too, such as the caller's own failed sends.
+func (n *numberCheck) missesPerson(ctx context.Context, r numberplan.Readings) (bool, error) {
+	ctx, cancel := context.WithDeadline(ctx, n.req.Deadline)
+	defer cancel()
+
+	hasWritten, err := n.HasData(ctx, n.req.Cliente, address.Of(address.Phone(r.Written)).WithForms())
+	if err != nil {
+		return false, err
+	}
+	hasNational, err := n.HasData(ctx, n.req.Cliente, address.Of(address.Phone(r.National)).WithForms())
+
+	if numberplan.IsValid(r.Written) {
+		return !hasWritten && hasNational, err
+	}
+	return !hasWritten || hasNational, err
 }
 
 // advise adds the national reading to a response that needs it.

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/cmd/session-manager/internal/redundancy"
 	"session-manager/node/account"
 	"session-manager/node/cluster/liveness"
 	"session-manager/node/cluster/liveness/livenesstest"
@@ -100,6 +101,7 @@ func TestRejectedVersionIsReported(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		rejected := errors.New("set --whatsapp-version")
 		a := &app{keeper: l.Keeper, leaser: l.Leaser, health: &storeHealth{outdated: func() error { return rejected }}, reason: l.Reason}
+		a.redundancy = new(redundancy.Monitor)
 		b := &backend{reason: l.Reason}
 		b.app.Store(a)
 		if err := b.Ready(); err != nil || b.Note() != rejected.Error() || !slices.Contains(a.troubles(), "WhatsApp: "+rejected.Error()) {

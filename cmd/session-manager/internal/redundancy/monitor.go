@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"go.mau.fi/util/ptr"
 
 	"session-manager/node/lib/tick"
 )
@@ -56,7 +57,7 @@ func NewMonitor(gather func(context.Context) Facts, r prometheus.Registerer, log
 }
 
 // Report returns the result of the latest check.
-func (m *Monitor) Report() Report { return *m.latest.Load() }
+func (m *Monitor) Report() Report { return ptr.Val(m.latest.Load()) }
 
 // Run checks the cluster until ctx is done. A single node on SQLite is checked once, because its report can't change.
 func (m *Monitor) Run(ctx context.Context) {

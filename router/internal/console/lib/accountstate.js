@@ -55,7 +55,7 @@ const reasons = [
 ];
 
 /** lockEnd returns the end of the lock during which a device was removed, if any. @param {string} reason */
-const lockEnd = reason => /lock on new chats, which lasts until (\S+)/.exec(reason)?.[1];
+export const lockEnd = reason => /lock on new chats, which lasts until (\S+)/.exec(reason)?.[1];
 
 /** reasonText words a node's reason for people. A rare one stays in English. @param {string} reason */
 export function reasonText(reason) {

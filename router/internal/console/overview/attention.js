@@ -1,6 +1,6 @@
 // The list of problems. Each entry links to the view where it can be fixed.
 import {useAccountNames} from "../lib/accountnames.js";
-import {banText, nameOf, reasonText} from "../lib/accountstate.js";
+import {banText, lockEnd, nameOf, reasonText} from "../lib/accountstate.js";
 import {causeOf, waitOf} from "../lib/causes.js";
 import {formatCount, formatTime} from "../lib/format.js";
 import {useGet} from "../lib/hooks.js";
@@ -97,7 +97,9 @@ function useNamed(attention) {
 function groupsOf(a, cluster) {
   const webhooks = a.failing_webhooks ?? {total: 0, items: []};
   const missed = a.missed_events ?? {total: 0, items: []};
+  const undelivered = missed.items.some(w => !w.cliente_id) ? undefined : a.undelivered_events; // an operator sees the webhook itself
   const unlistedNodes = a.missing_nodes ? a.missing_nodes.total - a.missing_nodes.items.length : 0;
+  const hasLock = a.unlinked_accounts.items.some(p => lockEnd(p.reason ?? ""));
   return [
     {icon: "server", tone: cluster.every(p => p.isRecovered) ? "warn" : "bad", action: t("View cluster"),
       total: cluster.length + unlistedNodes,
@@ -105,7 +107,7 @@ function groupsOf(a, cluster) {
         ({key: title, title, detail: advice || causes.join(" "), since, link: href("cluster")}))},
     {icon: "ban", tone: "bad", action: t("View account"),
       ...ofAccounts(a.restricted_accounts, "connection", account => [t("WhatsApp has restricted {account}", {account})])},
-    {icon: "unlink", tone: "bad", action: t("Link again"),
+    {icon: "unlink", tone: "bad", action: hasLock ? t("View account") : t("Link again"),
       ...ofAccounts(a.unlinked_accounts, "connection", account => [t("{account} was unlinked", {account})])},
     {icon: "phone", tone: "bad", action: t("View account"),
       ...ofAccounts(a.offline_accounts, "connection", account => [t("{account} is offline", {account})])},
@@ -140,7 +142,7 @@ function groupsOf(a, cluster) {
     {icon: "clock", tone: "warn", action: t("View batches"),
       ...ofOutboxes(a.expiring_batches, names => t("The batch “{tag}” of {account} is about to expire", names))},
     {icon: "webhook", tone: "warn", action: t("View chats"),
-      ...ofAccounts(a.undelivered_events ?? {total: 0, items: []}, "inbox", account =>
+      ...ofAccounts(undelivered ?? {total: 0, items: []}, "inbox", account =>
         [t("Events of {account} weren't delivered", {account}), t("The service's operator can resend them.")])},
     {icon: "alert", tone: "warn", action: t("View causes"), ...ofFailures(a.failed_messages)},
   ];
