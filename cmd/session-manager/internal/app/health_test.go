@@ -116,6 +116,7 @@ func TestReadinessAfterEtcdIsWipedOrRestored(t *testing.T) {
 	for cause, ready := range map[error]bool{ownership.ErrWiped: false, ownership.ErrOtherStore: false, ownership.ErrRestored: true} {
 		livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 			a := &app{keeper: l.Keeper, leaser: l.Leaser, health: &storeHealth{}, reason: l.Reason, opts: Options{}}
+			a.redundancy = new(redundancy.Monitor)
 			b := &backend{reason: l.Reason}
 			b.app.Store(a)
 			if err := b.Ready(); err != nil || b.Note() != "" {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/cmd/session-manager/internal/redundancy"
 	"session-manager/node/account"
 	"session-manager/node/cluster/etcd"
 	"session-manager/node/cluster/liveness/livenesstest"
@@ -19,6 +20,7 @@ func TestOldStoreIsReported(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		s := l.Own(t, 5)
 		a := &app{keeper: l.Keeper, leaser: l.Leaser, health: &storeHealth{}, reason: l.Reason, view: &etcd.View{}}
+		a.redundancy = new(redundancy.Monitor)
 		b := &backend{reason: l.Reason}
 		b.app.Store(a)
 		entry := &account.Record{Cliente: 5, Phone: "+5491100000001", Desired: account.Running}

@@ -40,7 +40,7 @@ bucket_outage() {
 
     for _ in 1 2 3 4; do sql "$leader" "SELECT pg_create_restore_point('filler'), pg_switch_wal()"; done
     await logged "$leader" patroni dropped.WAL.file
-    await logged "$leader" database-backup ^ERROR
+    await logged "$leader" database-backup ERROR:
     [ "$(heartbeats)" = "$before" ]
 
     ssh "root@$leader" 'cat >/etc/pgbackrest/pgbackrest.conf' <deploy/pgbackrest/pgbackrest.conf
