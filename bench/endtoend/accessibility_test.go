@@ -177,7 +177,7 @@ var accessibleViews = []accessibleView{
 			b.run(chromedp.Click(`//*[@id="chats"]//a[contains(., "Leo")]`), chromedp.WaitVisible("#bot-pause"))
 		}},
 	{name: "adding a webhook", fragment: "#/webhooks", visible: "#add-webhook", act: func(b browser) {
-		b.run(chromedp.Click("#add-webhook"), chromedp.Click(`dialog [value="*"]`), chromedp.Click(".webhooks-options summary"),
+		b.run(chromedp.Click("#add-webhook"), chromedp.Click(".webhooks-options summary"),
 			chromedp.Click("#bot-options summary"), chromedp.Click("[name=burst]"))
 	}},
 	{name: "a webhook's secret", fragment: "#/webhooks", visible: "#add-webhook", act: func(b browser) {

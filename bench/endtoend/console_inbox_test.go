@@ -313,4 +313,3 @@ func TestInboxFollowsScopes(t *testing.T) {
 	b.waitText("done", "Message sent.")
 	f.must(f.WaitShownOnce(waitCtx(t), f.ana, "Without reading"))
 }
-

@@ -22,7 +22,7 @@ func TestChatMenuNamesBlocksCopiesAndErasesAPerson(t *testing.T) {
 	f.receiveCart(c, f.ana, "", server.CartItem{Name: "Cake", Quantity: 2, Amount: 12.99})
 	b := f.browseInbox(c, "/"+f.ana)
 	b.clickButton(`*[@id="messages"]`, "Show items")
-	b.waitText("messages", "2 × Cake 12.99 BRL each")
+	b.waitText("messages", "2 × Cake R$12.99 each")
 
 	const menu = `*[@id="chat-menu"]`
 	submit := func(label string) {

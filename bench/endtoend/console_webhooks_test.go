@@ -61,7 +61,7 @@ func TestConsoleManagesAWebhook(t *testing.T) {
 	b.waitText("failed", "404")
 
 	b.chooseFromMenu(webhookRow, "Edit")
-	b.run(chromedp.SetValue("dialog [name=url]", url+"/events"), chromedp.Click(`dialog [value="*"]`),
+	b.run(chromedp.SetValue("dialog [name=url]", url+"/events"), chromedp.Click(`dialog [value="message"]`),
 		chromedp.Click(`dialog [value="message.ack"]`), chromedp.Click("dialog [type=submit]"), chromedp.WaitNotPresent("dialog"))
 	f.waitBody(c, "/webhooks", `"events":["message.ack"]`, `"X-Shop":"a:b"`)
 	b.clickButton(webhookRow, "Test")

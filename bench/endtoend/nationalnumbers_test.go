@@ -2,6 +2,7 @@ package endtoend_test
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/url"
@@ -92,7 +93,9 @@ func (f *outboxFixture) respond(method, path string, body any) string {
 	if rejection, ok := errors.AsType[*cluster.APIError](err); ok {
 		return rejection.Message
 	}
-	f.must(err)
+	if !errors.As(err, new(*json.SyntaxError)) { // a 204 has no body
+		f.must(err)
+	}
 	return response
 }
 

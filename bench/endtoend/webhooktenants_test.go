@@ -94,7 +94,9 @@ func TestConsoleLeadsToTheCausesOfFailures(t *testing.T) {
 	f.subscribeTo(c, e.URL+"/main", "message")
 	f.subscribeTo(0, e.URL+"/main", "message")
 	f.sendInbound(c, "hello")
-	f.wantRejection(n, "/send", c, object{"to": "+5491199999999", "message": "Hi"}, http.StatusNotFound, "NOT_ON_WHATSAPP")
+	for _, text := range []string{"a", "b", "c", "d", "e"} { // fewer wouldn't mark the account
+		f.wantRejection(n, "/send", c, textTo("+5491199999999", text), http.StatusNotFound, "NOT_ON_WHATSAPP")
+	}
 
 	b := f.browse(n, "/#/webhooks")
 	b.waitText("webhooks", "queued after a 410: "+c.String())
