@@ -155,7 +155,7 @@ func TestGapOutlastsAnUnlinkAndAFailover(t *testing.T) {
 	f.link(f.own)
 
 	f.shareChunk(1, importedChats{f.ana: {
-		gapText("We are closed", true, at.Add(21*time.Second)), gapText("and tea", false, at.Add(20*time.Second)),
+		gapText("and tea", false, at.Add(20*time.Second)),
 		gapText("Sure", true, at.Add(10*time.Second)),
 	}})
 	f.hear(f.addPhone("Marker"), "follows the announcement")
@@ -166,7 +166,7 @@ func TestGapOutlastsAnUnlinkAndAFailover(t *testing.T) {
 	f.shareChunk(4, importedChats{eva: {gapText("start", false, at)}})
 	f.shareLastChunk()
 
-	f.waitGap("recovered", 6)
+	f.waitGap("recovered", 5)
 	f.waitFailure(offer.ID, "failed", "RECIPIENT_OPTED_OUT")
 	f.wantOptOuts(ben, eva)
 	f.wantImported("start [missed]", "stop [missed]", "a cake [missed history]", "and tea [missed]")

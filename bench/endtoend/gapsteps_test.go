@@ -38,7 +38,7 @@ func TestMissedChoiceOptsOut(t *testing.T) {
 		f.askToConfirm(ben)
 		f.unlink()
 		offer := f.enqueue(textTo(f.ana, "offer"))
-		at := time.Now().Add(time.Minute)
+		at := time.Now().Add(2 * time.Hour) // a greeting needs a new conversation
 
 		f.link(f.own)
 		f.shareChunk(1, importedChats{
@@ -61,7 +61,7 @@ func TestMissedChoiceBesideDeletedMessages(t *testing.T) {
 	f.askToConfirm(ben)
 	f.askToConfirm(eva)
 	f.unlink()
-	at := time.Now().Add(time.Minute)
+	at := time.Now().Add(2 * time.Hour) // a greeting needs a new conversation
 	deleted := func(id string, fromMe bool) *waHistorySync.HistorySyncMsg {
 		m := gapText("", fromMe, at)
 		m.Message.Key.ID = &id
