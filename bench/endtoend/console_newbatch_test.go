@@ -248,7 +248,7 @@ func TestNewBatchIsCompletedOnceAfterAnInterruption(t *testing.T) {
 	b.previewBatch()
 	b.waitText("batch-summary", "To add: 2. To replace: 0.")
 	b.queueBatch(2)
-	b.waitScript(`!JSON.stringify(localStorage).includes("weekly")`)
+	b.waitScript(`!localStorage.getItem("session-manager.unfinished-batches").includes("weekly")`)
 
 	// With several messages per number, only a new text is added, also after the rows have moved.
 	b.run(chromedp.Click("#batch-back"), chromedp.Click("[name=allowSeveral]"), chromedp.Click("#batch-replace"))
