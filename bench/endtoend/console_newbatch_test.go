@@ -136,9 +136,9 @@ func TestNewBatchGivesTheSameMessagesFromEveryForm(t *testing.T) {
 		preview := func() []string {
 			b.setBatchField("country", c.locale[3:])
 			b.setBatchField("batch-text", "{Greeting}, {Name}: {Date} {Time} {Fee} {Weekday}")
-			b.setBatchField("sendAt", morningIn(2))
 			b.setBatchField("filterColumn", "Date")
 			b.setBatchField("filterValue", c.date)
+			b.setBatchField("sendAt", morningIn(2)) // last, because it follows the chosen day
 			rows := b.previewBatch()
 			b.waitText("batch-summary", "Rows not selected")
 			b.run(chromedp.Click("#batch-back"), chromedp.Click("#batch-replace"))
