@@ -30,12 +30,15 @@ func prepareBatch(b browser, ops *cluster.Client) {
 func TestConsoleLeadsFromTheOverviewToTheCauseOfAFailure(t *testing.T) {
 	t.Parallel()
 	f := startCluster(t, 1, cluster.Options{Nodes: 1, Embedded: true}).withOutbox()
+	f.set(settings{"outbox_pace_ms": 1})
 	const text = "=1+1 <img src=x> ready"
-	f.enqueue(textTo("5491199999999", text, object{"tag": "orders"}))
+	for range 5 { // fewer wouldn't mark the account
+		f.enqueue(textTo("5491199999999", text, object{"tag": "orders"}))
+	}
 	const cause = "This number isn't on WhatsApp."
 
 	b := f.browse(f.node, "/")
-	b.waitText("attention", "in the last 24 hours: 1")
+	b.waitText("attention", "in the last 24 hours: 5")
 	b.run(chromedp.Click("#attention a"))
 	b.waitText("outbox", cause)
 	b.waitText("outbox", text)
